@@ -279,7 +279,6 @@ final class LinkRegistry {
 
   /** Another gossip instance of this node has joined, or is still there. The bus may have lost what it was sent. */
   void met(RoleInstance instance, long now) {
-
     GossipLink known = instances.get(instance);
     if (known == null) {
       GossipLink link = new GossipLink(instance, port, cache, counters);
@@ -300,7 +299,6 @@ final class LinkRegistry {
 
   /** Another gossip instance of this node is gone. */
   void lost(RoleInstance instance, long now) {
-
     GossipLink link = instances.remove(instance);
     if (link != null) {
       end(link, now);

@@ -114,7 +114,6 @@ public final class BacklogRegistry implements BatchAdmission {
   }
 
   private void restore(BacklogFile saved) {
-
     server.rules().putAll(saved.rules());
     if (hubGroups != null) {
       hubGroups.restore(saved);

@@ -658,8 +658,8 @@ final class CopyLedger {
   private void save() {
     if (isDirty) {
       isDirty = false;
-      uncopied.forEach(
-          file::changed); // what the outbox has released of them changes without an answer
+      // What the outbox has released of these changes without an answer.
+      uncopied.forEach(file::changed);
       file.save();
     }
   }

@@ -97,8 +97,7 @@ public final class CopyTracker {
     return client.diagnose(quorum, logs);
   }
 
-  /**
-   * Takes over the own logs of the directory, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
+  /** Takes over the own logs of the directory, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
   public void open(List<byte[]> parts) {
     openedAtMillis = clock.now();
     CopyFile saved = new CopyFile(List.of(), null);

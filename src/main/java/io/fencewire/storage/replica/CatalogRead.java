@@ -260,10 +260,8 @@ final class CatalogRead {
     List<TopicCursor> cursors = store.cursors(entry.topic());
     int factor = cursors.isEmpty() ? 1 : 2;
     long ranges = replica.catalog().ranges();
-    if (rangesMax == 0
-        && ranges
-            >= ReplicaSet
-                .RANGES_OF_ANY) { // it visits all replicas, so a small catalog does without
+    // Finding the limit visits all replicas, so a small catalog does without.
+    if (rangesMax == 0 && ranges >= ReplicaSet.RANGES_OF_ANY) {
       rangesMax = node.replicas().rangesMax(replica);
     }
     if ((rangesMax == 0 || ranges < factor * rangesMax)

@@ -42,6 +42,9 @@ public final class ReplicaSet {
   private static final int RANGES_MAX = 524_288;
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
 
+  /** Any replica may list so many ranges. */
+  static final int RANGES_OF_ANY = RANGES_MIN * FAR_MAX / AUTHORS_MAX;
+
   private static final int VISITS_PER_MILLI = 8;
 
   private final TaskScheduler clock;
@@ -509,9 +512,6 @@ public final class ReplicaSet {
       }
     }
   }
-
-  /** Any replica may list so many ranges. */
-  static final int RANGES_OF_ANY = RANGES_MIN * FAR_MAX / AUTHORS_MAX;
 
   /** How many ranges a replica may list. Many large catalogs don't crowd out a small one. */
   long rangesMax(ReplicaState replica) {
