@@ -183,6 +183,7 @@ class FileDamageTest {
         .removeAll(Set.of(TextFileKind.NODE_KEY, TextFileKind.OWNER_KEY, FileKind.HISTORY));
     files.remove(FileKind.BLOB_DATA); // its transfer fails
     files.remove(FileKind.BLOB_LOSSES); // only release 5 has written it
+    files.remove(FileKind.DELTA); // only a large state file has one; see StateFileStoreTest
     files.remove(FileKind.SEGMENT_LIST); // only a stop writes it, and a start does without it
     tryAll(List.copyOf(files.keySet()), (kind, copy, vertx) -> {
       WriteFault fault =
