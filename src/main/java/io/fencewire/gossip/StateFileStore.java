@@ -114,7 +114,7 @@ final class StateFileStore {
     Future<?> written = saved
         .compose(earlier -> diskThreads.executeBlocking(write, false))
         .onFailure(problem -> failures.report("save " + name, problem));
-    saved = written.otherwiseEmpty();
+    saved = written.otherwiseEmpty(); // the failure is logged, and the next write must still run
     return written;
   }
 

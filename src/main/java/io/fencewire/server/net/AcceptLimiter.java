@@ -65,6 +65,7 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
     child.config().setAutoRead(false);
     context.channel().eventLoop().register(child).addListener(registered -> {
       if (registered.isSuccess()) {
+        // If the write fails, the dialler sees a closed socket, and uses its own backoff.
         var unusedWrite = child.writeAndFlush(TransportDetector.busy(slots.nextWaitMillis()));
         var unusedClose = child.close();
       }

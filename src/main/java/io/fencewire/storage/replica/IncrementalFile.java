@@ -26,7 +26,7 @@ public final class IncrementalFile<K> {
     /** Replaces a file in the directory. A failure is retried, and shows in health meanwhile. */
     void saveFile(String name, byte[] content);
 
-    /** Appends a record to a delta file, or with {@code isFirst} starts it anew. {@code onFailure} runs in a later turn. */
+    /** Appends a record to a delta file, or with {@code isFirst} replaces the file. {@code onFailure} runs in a later turn. */
     void appendDelta(String name, byte[] record, boolean isFirst, Runnable onFailure);
 
     /** Deletes a delta file, unless the write of its whole file has failed. */
