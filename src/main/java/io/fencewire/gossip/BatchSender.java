@@ -55,8 +55,9 @@ final class BatchSender {
   // The first and the current read position in the cache.
   private long begunAt;
   private long cursor;
-  // Whether it has read all, and the batches since then are not for it.
-  private boolean isPaused;
+  // No batch from this position on is for the peer. Only a peer with a topic filter has such an
+  // end.
+  private long filteredEnd = Long.MAX_VALUE;
 
   // How far the cache was searched for light logs, beyond the cursor; and what was sent of it.
   private long ahead;
@@ -305,24 +306,32 @@ final class BatchSender {
 
   /** Whether it has not read the cache up to this position. */
   boolean isBehind(long position) {
-    return !isPaused && cursor < position;
+    return cursor < Math.min(position, filteredEnd);
   }
 
   boolean hasBacklog() {
     return isBehind(cache.end()) || !wanted.isEmpty();
   }
 
-  /** Returns whether it needs no turn before its next event. */
-  boolean tryPause() {
-    boolean isDone = deferred.isEmpty() || window.isFull();
-    isPaused = isDone && cursor >= cache.end();
-    return isDone;
+  /** Whether it needs no turn before its next event. */
+  boolean isIdle() {
+    return deferred.isEmpty() || window.isFull();
   }
 
-  /** Ends a pause. No batch before this position was for it. */
-  void resume(long position) {
-    cursor = isPaused ? Math.min(position, cache.end()) : cursor;
-    isPaused = false;
+  /** With a filter, it reads a later batch only after a call of {@link #include}. */
+  void setFiltered(boolean isFiltered) {
+    skipUnwanted();
+    filteredEnd = isFiltered ? cache.end() : Long.MAX_VALUE;
+  }
+
+  /** The newest batch of the cache passes the filter. */
+  void include(long position) {
+    cursor = cursor >= filteredEnd ? position : cursor;
+    filteredEnd = position + 1;
+  }
+
+  private void skipUnwanted() {
+    cursor = cursor >= filteredEnd ? cache.end() : cursor;
   }
 
   /** Resets the limit of lookups in one turn. */
@@ -332,6 +341,7 @@ final class BatchSender {
 
   /** Sends new and requested batches, in equal shares of bytes, until the window is full. */
   void turn(long now) {
+    skipUnwanted();
     if (cursor < cache.end() || !wanted.isEmpty() || !deferred.isEmpty()) {
       send(now);
       looked = 0;
@@ -375,6 +385,7 @@ final class BatchSender {
       return false;
     }
     cursor = entry.position() + 1;
+    skipUnwanted();
     if (!overtaken.isEmpty() && overtaken.remove(entry.position())) {
       return true;
     }
@@ -388,7 +399,9 @@ final class BatchSender {
       overtaken.pollFirst();
     }
     ahead = Math.max(ahead, cursor);
-    while (ahead < cache.end() && !window.isOverfull() && overtaken.size() < OVERTAKEN_MAX) {
+    while (ahead < Math.min(cache.end(), filteredEnd)
+        && !window.isOverfull()
+        && overtaken.size() < OVERTAKEN_MAX) {
       CachedBatch entry = cache.from(ahead);
       if (entry == null || (newLead > 0 && !wanted.isEmpty())) {
         return;

@@ -80,6 +80,7 @@ final class LinkScheduler {
   void put(GossipLink link) {
     TopicFilter filter = link.filter();
     all.add(link);
+    link.sender().setFiltered(filter != null);
     edgesWithLookups.remove(link);
     if (filter == null) {
       edges.remove(link);
@@ -109,7 +110,7 @@ final class LinkScheduler {
   /** The link may have work. */
   void wake(GossipLink link) {
     if (link.filter() != null && link.isLive()) {
-      link.sender().resume(Long.MAX_VALUE);
+
       awake.add(link);
     }
   }
@@ -117,7 +118,7 @@ final class LinkScheduler {
   /** The cache has a new batch. */
   void accepted(CachedBatch entry) {
     for (GossipLink link : edgesWanting(entry.log().topic())) {
-      link.sender().resume(entry.position());
+      link.sender().include(entry.position());
       awake.add(link);
     }
   }
@@ -133,7 +134,7 @@ final class LinkScheduler {
       GossipLink link = each.next();
       link.turn(now);
       setTimer(link, link.deadline());
-      if (link.sender().tryPause()) {
+      if (link.sender().isIdle()) {
         each.remove();
       }
     }
