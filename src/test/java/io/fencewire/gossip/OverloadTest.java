@@ -7,6 +7,7 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,10 +24,7 @@ class OverloadTest {
     GossipWorld world = new GossipWorld(seed);
     Node hub = world.node().checking(CAPACITY, BUDGET);
     Reader reader = hub.subscribe(TOPIC);
-    List<Node> devices =
-        Stream.generate(() -> world.node().edge()).limit(DEVICES + 1).toList();
-    devices.forEach(device -> world.connect(device, hub));
-    world.run(1_000);
+    List<Node> devices = connect(world, hub, DEVICES + 1);
 
     long mostBytes = 0;
     int rounds = SECONDS * 2 * CAPACITY / DEVICES;
@@ -51,5 +49,44 @@ class OverloadTest {
     assertThat(reader.texts).hasSize(rounds * DEVICES + 1);
     assertThat(hub.wires()).hasSize(DEVICES + 1);
     assertThat(hub.gauge("unverified_bytes")).isZero();
+  }
+
+  /** No later batch reveals that such a message is missing, and its author repeats its announcement only after 4 s. */
+  @Test
+  void aLastMessageThatWasDroppedIsRequestedAsSoonAsThereIsRoom() {
+    GossipWorld world = new GossipWorld(1);
+    Node hub = world.node().checking(100, 16 * SignatureQueue.BATCH_BYTES_MIN);
+    Reader reader = hub.subscribe(TOPIC);
+    List<Node> devices = connect(world, hub, 2 * DEVICES);
+
+    devices.forEach(device -> device.publish(TOPIC, "last"));
+    world.run(2_500);
+
+    assertThat(hub.count(GossipCounter.SHED)).isPositive();
+    assertThat(reader.texts).hasSize(devices.size());
+  }
+
+  @Test
+  void aLongWaitForRoomMakesNoGap() {
+    GossipWorld world = new GossipWorld(1);
+    Node hub = world.node().checking(1, 4 * SignatureQueue.BATCH_BYTES_MIN);
+    Reader reader = hub.subscribe(TOPIC);
+    List<Node> devices = connect(world, hub, DEVICES);
+
+    for (int round = 0; round < 4; round++) {
+      devices.forEach(device -> device.publish(TOPIC, "slow"));
+      world.run(1_000);
+    }
+    world.run(100_000);
+
+    assertThat(reader.gaps).isEmpty();
+    assertThat(reader.texts).hasSize(4 * DEVICES);
+  }
+
+  private static List<Node> connect(GossipWorld world, Node hub, int count) {
+    List<Node> devices = Stream.generate(() -> world.node().edge()).limit(count).toList();
+    devices.forEach(device -> world.connect(device, hub));
+    world.run(1_000);
+    return devices;
   }
 }

@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -347,9 +348,32 @@ class CopyTrackerTest {
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 3"})
   void earlierFinishedRunsAreConfirmedOnlyAfterALoss(boolean isRestored, int runs) {
+    List<LogId> logs = connectWithFinishedLogs(0, 1, 2);
+
+    assertThat(confirmAll(log -> !isRestored)).hasSize(runs).contains(logs.get(2));
+  }
+
+  @Test
+  void aCheckThatFoundALossCoversAllRunsAfterAReconnect() {
+    List<LogId> logs = connectWithFinishedLogs(0, 1, 2, 2);
+    confirm(calls.remove(), logs.get(3)::equals);
+    engine.disconnected(ADDRESS);
+    for (Call call = calls.poll(); call != null; call = calls.poll()) {
+      call.reply.accept(new SyncFailure(FailureKind.TEMPORARY, "closed"));
+    }
+    engine.connected(ADDRESS, true);
+    engine.copies().client().sawStore(HUB);
+    pass(1);
+
+    assertThat(confirmAll(logs.get(3)::equals)).contains(logs.get(0), logs.get(1));
+  }
+
+  /** Each log is from one of these starts, and has one message that the hub had and a group has handled. */
+  private List<LogId> connectWithFinishedLogs(int... starts) {
     List<OwnLogCopies> finished = new ArrayList<>();
-    for (int start = 0; start < 3; start++) {
-      OwnLogCopies log = new OwnLogCopies(new LogId(SELF, LogRunNumber.of(start, 1)), "orders");
+    for (int start : starts) {
+      OwnLogCopies log =
+          new OwnLogCopies(new LogId(SELF, LogRunNumber.of(start, finished.size() + 1)), "orders");
       List<LogRange> all = List.of(new LogRange(log.id, 1, 1));
       log.tracked.add(1);
       log.handled.add(1);
@@ -368,20 +392,28 @@ class CopyTrackerTest {
     engine.connected(ADDRESS, true);
     engine.copies().client().sawStore(HUB);
     pass(1);
+    return finished.stream().map(log -> log.id).toList();
+  }
 
+  /** Answers until no request is open, and returns the logs that were asked about. */
+  private Set<LogId> confirmAll(Predicate<LogId> isHeld) {
     Set<LogId> asked = new HashSet<>();
     for (Call call = calls.poll(); call != null; call = calls.poll()) {
-      List<LogAck> acks = new ArrayList<>();
-      for (var query : call.request.logs()) {
-        asked.add(query.log());
-        List<LogRange> held = isRestored ? List.of() : List.of(new LogRange(query.log(), 1, 1));
-        acks.add(new LogAck(true, !isRestored, held, held, 1));
-      }
-      call.reply.accept(new AckReply(7, StoreKind.FOLDER, acks));
-      pass(1);
+      call.request.logs().forEach(query -> asked.add(query.log()));
+      confirm(call, isHeld);
     }
+    return asked;
+  }
 
-    assertThat(asked).hasSize(runs).contains(finished.get(2).id);
+  private void confirm(Call call, Predicate<LogId> isHeld) {
+    List<LogAck> acks = new ArrayList<>();
+    for (var query : call.request.logs()) {
+      List<LogRange> held =
+          isHeld.test(query.log()) ? List.of(new LogRange(query.log(), 1, 1)) : List.of();
+      acks.add(new LogAck(true, !held.isEmpty(), held, held, 1));
+    }
+    call.reply.accept(new AckReply(7, StoreKind.FOLDER, acks));
+    pass(1);
   }
 
   private void reconnectWithCopies(int count) {
