@@ -58,7 +58,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
     if (start != null) {
       return;
     }
-    if (workers.isFree()) {
+    if (workers.isFree() || (slot != null && slot.isPreferred())) {
       open(context);
     } else {
       context.channel().config().setAutoRead(false);

@@ -1,5 +1,6 @@
 package io.fencewire.server.net;
 
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerOrigin;
 import io.fencewire.peer.RetrySchedule;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * each refusal would take time from the handshakes that have begun, until none ends within its timeout.
  *
  * <p>A socket is refused only if it would displace a queued handshake that has the same claim. Otherwise the server gets it, and
- * displaces a stalled handshake, or one of the subnet or address that has the most. Any thread may call it.
+ * displaces a stalled handshake, or one of the subnet or address that has the most.
+ *
+ * <p>An address that comes back at once after two refusals in a row goes first, because hubs and instances do that. Any thread may call this class.
  */
 public final class HandshakeSlots {
   /** A server that takes sockets. */
@@ -36,6 +39,18 @@ public final class HandshakeSlots {
   /** So many sockets were refused, and the last came from this address. */
   public record Refusals(long count, ListenAddress last) {}
 
+  /** Hubs and instances dial again within this time. A device does not, even if it ignores the wait. */
+  private static final long AT_ONCE_NANOS = 600_000_000L;
+
+  /** Anybody can dial again at once, so only one such socket in this time goes first. */
+  private static final long PREFERRED_EVERY_NANOS = 200_000_000L;
+
+  private static final int REFUSED_ORIGINS_MAX = 4_096;
+
+  /** The last refusal of an address, and whether it had come back at once for that one too. */
+  private record LastRefusal(long at, boolean wasRepeat) {}
+
+  private final Map<PeerOrigin, LastRefusal> refused = new BoundedMap<>(REFUSED_ORIGINS_MAX);
   private final Set<Server> servers = new LinkedHashSet<>();
   private final Map<String, Integer> byNetwork = new HashMap<>();
   private final Map<PeerOrigin, Integer> byMachine = new HashMap<>();
@@ -44,11 +59,13 @@ public final class HandshakeSlots {
   private int capacity;
   private int taken;
   private int queued;
+  private long nextPreferredAt;
   private @Nullable Refusals refusals;
 
   public HandshakeSlots(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.retries = new RetrySchedule(nanoTime.getAsLong());
+    this.nextPreferredAt = nanoTime.getAsLong();
   }
 
   /** Adds a server's capacity. */
@@ -67,7 +84,18 @@ public final class HandshakeSlots {
   /** The slot of a new socket; null if it is refused. */
   public synchronized @Nullable Slot tryTake(ListenAddress remote) {
     PeerOrigin origin = PeerOrigin.of(remote);
-    if (taken >= capacity && queued > 0 && !isOutnumbered(origin)) {
+    long now = nanoTime.getAsLong();
+    LastRefusal last = refused.remove(origin);
+    boolean isRepeat = last != null && now - last.at < AT_ONCE_NANOS;
+    boolean isPreferred = last != null
+        && isRepeat
+        && last.wasRepeat
+        && now - nextPreferredAt >= 0
+        && !byMachine.containsKey(origin);
+    if (isPreferred) {
+      nextPreferredAt = now + PREFERRED_EVERY_NANOS;
+    } else if (taken >= capacity && queued > 0 && !isOutnumbered(origin)) {
+      refused.put(origin, new LastRefusal(now, isRepeat));
       boolean isFirst = refusals == null;
       refusals = new Refusals(refusals == null ? 1 : refusals.count + 1, remote);
       if (isFirst) {
@@ -76,7 +104,7 @@ public final class HandshakeSlots {
       return null;
     }
     count(origin, 1);
-    return new Slot(origin);
+    return new Slot(origin, isPreferred);
   }
 
   /** Whether a refused socket can be told when to dial again. */
@@ -124,12 +152,19 @@ public final class HandshakeSlots {
   /** One handshake, from the accept until it has ended in any way. */
   public final class Slot {
     private final PeerOrigin origin;
+    private final boolean isPreferred;
     private boolean isQueued;
     private boolean hasWaited;
     private boolean isReleased;
 
-    private Slot(PeerOrigin origin) {
+    private Slot(PeerOrigin origin, boolean isPreferred) {
       this.origin = origin;
+      this.isPreferred = isPreferred;
+    }
+
+    /** Whether it begins before those that wait for the handshake threads. */
+    boolean isPreferred() {
+      return isPreferred;
     }
 
     /** Whether it waits for the handshake threads. */

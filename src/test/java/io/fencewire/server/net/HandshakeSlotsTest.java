@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which sockets of a crowd are refused at their accept. */
 class HandshakeSlotsTest {
-  private final HandshakeSlots slots = new HandshakeSlots(() -> 0);
+  private long millis;
+  private final HandshakeSlots slots = new HandshakeSlots(() -> millis * 1_000_000);
   private final FakeServer server = new FakeServer();
 
   private static final class FakeServer implements HandshakeSlots.Server {
@@ -52,6 +53,31 @@ class HandshakeSlotsTest {
     taken.get(0).release();
     assertThat(dial("11.4.0.1")).isNotNull();
     assertThat(dial("11.5.0.1")).as("a second release frees nothing").isNull();
+  }
+
+  @Test
+  void anAddressThatKeepsComingBackAtOnceGoesFirst() {
+    assertThat(crowd("11.1.0.1", "11.2.0.1", "11.3.0.1"))
+        .noneMatch(HandshakeSlots.Slot::isPreferred);
+    for (int i = 0; i < 2; i++, millis += 300) {
+      assertThat(dial("11.4.0.1")).isNull();
+      assertThat(dial("11.5.0.1")).isNull();
+    }
+
+    assertThat(Objects.requireNonNull(dial("11.4.0.1")).isPreferred()).isTrue();
+    assertThat(dial("11.5.0.1")).as("only one at a time").isNull();
+    millis += 200;
+    assertThat(dial("11.5.0.1")).isNotNull();
+  }
+
+  @Test
+  void neitherAReleasedDeviceNorAFleetBehindOneAddressGoesFirst() {
+    crowd("11.1.0.1", "11.2.0.1", "11.3.0.1");
+
+    for (int i = 0; i < 50; i++, millis += 250) {
+      assertThat(dial("11.1.0.1")).isNull();
+      assertThat(dial("12." + i % 3 + ".0.1")).as("one dial in 750 ms").isNull();
+    }
   }
 
   @Test
