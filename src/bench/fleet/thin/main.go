@@ -48,10 +48,13 @@ func offer(fleet []*device, perSecond int64, rest chan bool) {
 		select {
 		case <-rest:
 			return
-		case <-time.After(time.Millisecond):
+		default:
 		}
-		for ; offered < time.Since(begun).Microseconds()*perSecond/1e6; offered++ {
+		if offered < time.Since(begun).Microseconds()*perSecond/1e6 {
 			fleet[offered%int64(len(fleet))].publish("copied")
+			offered++
+		} else {
+			time.Sleep(time.Millisecond)
 		}
 	}
 }

@@ -91,11 +91,15 @@ final class PresetMode {
   private void load(String name, long rate, int seconds) throws Exception {
     devices.ask("rate", rate);
     SECONDS.sleep(2);
+    long sentBefore = devices.count("copied_sent");
+    long begun = System.nanoTime();
     long held = measureRate(name, seconds);
     if (name.equals("overload")) {
+      long sent = devices.count("copied_sent") - sentBefore;
+      long offered = Math.round(sent * 1e9 / (System.nanoTime() - begun));
       meter.show(
           "overload_ratio",
-          JsonObject.of("offered_per_s", rate, "of_capacity", (double) held / capacity));
+          JsonObject.of("offered_per_s", offered, "of_capacity", (double) held / capacity));
     }
     if (held < rate * 0.95) {
       try (Measure line = meter.begin("drain")) {
