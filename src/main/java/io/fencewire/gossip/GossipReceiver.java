@@ -142,7 +142,7 @@ final class GossipReceiver {
     if (lacksRoom(link, batch)) {
       counters.add(GossipCounter.SHED);
       link.has(LogRange.of(batch));
-      repair.shed(link, batch.log(), now);
+      repair.shed(link, batch.log(), batch.number(), now);
       return;
     }
     boolean isCopy = validation.came(link, batch, new Arrived(), now);

@@ -50,6 +50,9 @@ final class RepairScheduler {
   /** The timeout of a silent link, besides its RTT; then the next one is asked. */
   static final long ANSWER_NANOS = 500_000_000L;
 
+  /** So much longer an answer may wait in its socket, while this node is overloaded. */
+  private static final long UNREAD_NANOS = 2_000_000_000L;
+
   /** Missing batches are lost when no link has sent any for this long. */
   static final long LOST_NANOS = 5_000_000_000L;
 
@@ -256,13 +259,13 @@ final class RepairScheduler {
   }
 
   /** A batch from this link was dropped, because too many wait for their signature check. It is requested when there is room. */
-  void shed(GossipLink link, LogId log, long now) {
+  void shed(GossipLink link, LogId log, long number, long now) {
     suspect(link, log, PUSH_TIMEOUT_NANOS, now);
     Search search = searches.get(log);
     if (search != null) {
       waitForRoom(search, link, now);
       search.tried.remove(link);
-      if (search.asked == link) {
+      if (search.asked == link && number <= search.askedTo) { // else the answer is still to come
         search.asked = null;
         schedule(search, now + PUSH_TIMEOUT_NANOS);
       }
@@ -362,7 +365,8 @@ final class RepairScheduler {
             && now - asked.repairedAt() < asked.answerNanos());
     boolean isQueued = isBusy && now - asked.repairedAt() < SLOW_NANOS;
     long timeout = isQueued ? QUEUED_NANOS : isBusy ? SLOW_NANOS : LOST_NANOS;
-    return now - search.askedAt < asked.answerNanos() || (asked.isSending(now) && waited < timeout);
+    long patience = asked.answerNanos() + (search.shed.contains(asked) ? UNREAD_NANOS : 0);
+    return now - search.askedAt < patience || (asked.isSending(now) && waited < timeout);
   }
 
   /** Requests the rest of a paused backlog again, once for each pause. */

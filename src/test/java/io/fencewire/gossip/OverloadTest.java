@@ -48,6 +48,9 @@ class OverloadTest {
     assertThat(reader.gaps).isEmpty();
     assertThat(reader.texts).hasSize(rounds * DEVICES + 1);
     assertThat(hub.wires()).hasSize(DEVICES + 1);
+    assertThat(hub.count(GossipCounter.DUPLICATES))
+        .as("no batch is requested twice")
+        .isZero();
     assertThat(hub.gauge("unverified_bytes")).isZero();
   }
 
@@ -64,6 +67,24 @@ class OverloadTest {
 
     assertThat(hub.count(GossipCounter.SHED)).isPositive();
     assertThat(reader.texts).hasSize(devices.size());
+  }
+
+  @Test
+  void aLateAnswerIsNotRequestedAgain() {
+    GossipWorld world = new GossipWorld(1);
+    Node hub = world.node().checking(100, 16 * SignatureQueue.BATCH_BYTES_MIN);
+    Reader reader = hub.subscribe(TOPIC);
+    List<Node> devices = connect(world, hub, DEVICES + 10);
+    devices.forEach(device -> device.publish(TOPIC, "last"));
+    world.run(100);
+
+    world.nanosPerByte = 5_000_000; // as if the hub read its sockets a second late
+    world.run(3_500);
+
+    assertThat(reader.texts).hasSize(devices.size());
+    assertThat(hub.count(GossipCounter.ASKED))
+        .isPositive()
+        .isEqualTo(hub.count(GossipCounter.SHED));
   }
 
   @Test
