@@ -620,6 +620,7 @@ final class CopyLedger {
       if (!isKeptLoss && !isAwaited.test(log) && !evicting.contains(log)) {
         all.remove();
         logs.remove(log.id);
+        file.removed(log);
         suspended.values().forEach(open -> open.remove(log));
         forgotten.add(log);
         changed(log);

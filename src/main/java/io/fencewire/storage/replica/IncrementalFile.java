@@ -100,6 +100,13 @@ public final class IncrementalFile<K> {
     }
   }
 
+  /** A delta can't remove an entry, so its last saved state stays. If that is outdated, the next save writes the whole file. */
+  public void removed(K key) {
+    if (changed.remove(key)) {
+      needsWhole();
+    }
+  }
+
   /** Writes what has changed, and returns the number of bytes. */
   public int save() {
     byte[] entries = wholeBytes > BLOCK_BYTES ? encodeSome.apply(changed) : null;

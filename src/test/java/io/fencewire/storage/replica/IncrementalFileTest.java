@@ -136,6 +136,21 @@ class IncrementalFileTest implements IncrementalFile.Disk {
   }
 
   @Test
+  void aRemovedEntryCostsAWholeFileOnlyIfItsSavedStateIsOutdated() {
+    fill(1_000);
+    state.remove(1);
+    file.removed(1);
+    change(2, 1);
+    assertThat(delta).hasSize(1);
+
+    file.changed(3);
+    state.remove(3);
+    file.removed(3);
+    file.save();
+    assertThat(read()).isEqualTo(state);
+  }
+
+  @Test
   void aFailedAppendIsFollowedByTheWholeFile() {
     fill(1_000);
     failsToAppend = true;
