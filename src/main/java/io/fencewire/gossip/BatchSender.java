@@ -55,8 +55,7 @@ final class BatchSender {
   // The first and the current read position in the cache.
   private long begunAt;
   private long cursor;
-  // No batch from this position on is for the peer. Only a peer with a topic filter has such an
-  // end.
+  // No batch from this position on passes the peer's topic filter.
   private long filteredEnd = Long.MAX_VALUE;
 
   // How far the cache was searched for light logs, beyond the cursor; and what was sent of it.

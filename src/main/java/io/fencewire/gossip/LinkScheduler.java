@@ -110,7 +110,6 @@ final class LinkScheduler {
   /** The link may have work. */
   void wake(GossipLink link) {
     if (link.filter() != null && link.isLive()) {
-
       awake.add(link);
     }
   }
