@@ -94,6 +94,15 @@ final class PeerRouteCache {
     }
   }
 
+  /** The node at this address is busy, and has named the time of the next dial. */
+  void busy(ListenAddress address, long waitNanos, long now) {
+    owners.computeIfPresent(
+        address,
+        (same, owner) -> owner.retryAt - now > waitNanos
+            ? owner
+            : new Owner(owner.peer, now + waitNanos, owner.backoffNanos));
+  }
+
   /** The numbers of records and of dialled addresses. */
   List<Integer> sizes() {
     return List.of(records.size(), dialled.size());

@@ -620,6 +620,8 @@ final class RouteFinder {
           records.authenticated(address, there, now());
         } else if (there.equals(answer.peer())) {
           records.refused(address, there, now());
+        } else if (answer.waitMillis() > 0) {
+          records.busy(address, answer.waitMillis() * 1_000_000L, now());
         }
         return answer;
       });

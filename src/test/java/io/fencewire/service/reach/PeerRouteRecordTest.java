@@ -83,6 +83,19 @@ class PeerRouteRecordTest {
   }
 
   @Test
+  void aBusyHubIsNotDialledBeforeTheTimeThatItNames() {
+    long second = 1_000_000_000L;
+    cards.expect(FOUR, ANN, 0);
+    assertThat(cards.mayDialOwner(FOUR, ANN, 0)).isTrue();
+
+    cards.busy(FOUR, 20 * second, 0);
+    cards.busy(FOUR, second, 0);
+
+    assertThat(cards.mayDialOwner(FOUR, ANN, 19 * second)).isFalse();
+    assertThat(cards.mayDialOwner(FOUR, ANN, 20 * second)).isTrue();
+  }
+
+  @Test
   void anOldCardIsForgotten() {
     PeerRouteRecord card = new PeerRouteRecord(List.of(new PeerRoute(null, FOUR)));
     cards.add(ANN, card, 0);
