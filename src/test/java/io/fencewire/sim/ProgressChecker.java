@@ -156,7 +156,10 @@ final class ProgressChecker {
             || (item.author.disk.hasReference(item) && fleet.reaches(item.author, hub)));
   }
 
-  /** A new hub may get the group while it still fetches the author's earlier messages over a very slow link. */
+  /**
+   * A new hub may get the group while it still fetches the author's earlier messages over a very slow link. If they were
+   * lost with its disk, their gap waits for the repair of their log, for up to two minutes.
+   */
   private boolean isCatchingUpSlowly(Publication waiting, List<PresetHost> hubs) {
     return hubs.stream()
         .filter(hub -> fleet.net.bytesPerSecond(hub.address) <= CRAWL_BYTES
@@ -165,8 +168,8 @@ final class ProgressChecker {
             .anyMatch(item -> item.serial < waiting.serial
                 && item.author.equals(waiting.author)
                 && item.topic == waiting.topic
-                && hub.disk.copies(item).isEmpty()
-                && isAvailable(item, hubs)));
+                && hub.disk.copies(item).stream().allMatch(DiskHistory.Copy::isLost)
+                && (isAvailable(item, hubs) || !hub.disk.copies(item).isEmpty())));
   }
 
   /** Backpressure: a hub takes no more of a topic while its share is full. */
