@@ -229,7 +229,11 @@ class PresetsPageTest {
         () -> stored + " and " + revoked.size());
     assertThatThrownBy(() -> anna.network().flush().await())
         .isInstanceOf(NotReplicatedException.class);
-    await(anna.network().flush(new PublishOptions().setAcceptLoss(true)));
+    // Revoked messages leave the store in steps, and a flush reports only those that have left.
+    PublishOptions accepting = new PublishOptions().setAcceptLoss(true);
+    until(
+        () -> await(anna.network().flush(accepting).map(true).otherwise(false)),
+        () -> "each flush reports a loss");
     awaitSpace(anna.network(), ORDERS);
   }
 
