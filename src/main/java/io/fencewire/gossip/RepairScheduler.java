@@ -50,7 +50,7 @@ final class RepairScheduler {
   /** The timeout of a silent link, besides its RTT; then the next one is asked. */
   static final long ANSWER_NANOS = 500_000_000L;
 
-  /** So much longer an answer may wait in its socket, while this node is overloaded. */
+  /** An overloaded node reads its sockets late, so it adds this to the timeout of an answer. */
   private static final long UNREAD_NANOS = 2_000_000_000L;
 
   /** Missing batches are lost when no link has sent any for this long. */
@@ -365,8 +365,9 @@ final class RepairScheduler {
             && now - asked.repairedAt() < asked.answerNanos());
     boolean isQueued = isBusy && now - asked.repairedAt() < SLOW_NANOS;
     long timeout = isQueued ? QUEUED_NANOS : isBusy ? SLOW_NANOS : LOST_NANOS;
-    long patience = asked.answerNanos() + (search.shed.contains(asked) ? UNREAD_NANOS : 0);
-    return now - search.askedAt < patience || (asked.isSending(now) && waited < timeout);
+    long extension = search.shed.contains(asked) ? UNREAD_NANOS : 0;
+    return now - search.askedAt < asked.answerNanos() + extension
+        || (asked.isSending(now) && waited < timeout);
   }
 
   /** Requests the rest of a paused backlog again, once for each pause. */

@@ -42,12 +42,12 @@ public final class HandshakeSlots {
   /** Hubs and instances dial again within this time. A device does not, even if it ignores the wait. */
   private static final long AT_ONCE_NANOS = 600_000_000L;
 
-  /** Anybody can dial again at once, so only one such socket in this time goes first. */
+  /** The minimum interval between preferred sockets, because an attacker can redial at once too. */
   private static final long PREFERRED_EVERY_NANOS = 200_000_000L;
 
   private static final int REFUSED_ORIGINS_MAX = 4_096;
 
-  /** The last refusal of an address, and whether it had come back at once for that one too. */
+  /** When an address was last refused, and whether that dial had followed another refusal at once. */
   private record LastRefusal(long at, boolean wasRepeat) {}
 
   private final Map<PeerOrigin, LastRefusal> refused = new BoundedMap<>(REFUSED_ORIGINS_MAX);
