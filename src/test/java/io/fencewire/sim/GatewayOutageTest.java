@@ -165,6 +165,11 @@ class GatewayOutageTest {
     sites.run(400);
     sites.cutUplink(false);
     sites.network.net.cut(neighbour.address, sites.gateway.address, false);
+    sites.run(20);
+    assertThat(told.subList(0, 2))
+        .as("the readers that need no other site's gateway")
+        .extracting(Set::size)
+        .containsOnly(103);
     sites.run(isLost ? 3_600 : 400); // a device at another site asks its hub once an hour
     assertThat(sites.world.violation()).isNull();
     assertThat(told).extracting(Set::size).containsOnly(103);

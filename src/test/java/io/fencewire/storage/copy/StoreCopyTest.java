@@ -2,6 +2,7 @@ package io.fencewire.storage.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.SyncMessage.AckDetails;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.LogAck;
@@ -35,6 +36,28 @@ class StoreCopyTest {
     copy.noteProgress(new ContentProgress(0, Map.of(7L, 54_240L), ""), 1_000);
 
     assertThat(copy.contentGrewAt).isNegative();
+  }
+
+  @Test
+  void aFileThatIsConfirmedAgainIsProgressOnlyOnceTheStoreHasPassedItsCheck() {
+    OwnLogCopies log = new OwnLogCopies(new LogId(Fakes.peer(1), 1), "videos");
+    log.tracked.add(1);
+    log.files.add(1);
+    List<LogRange> file = List.of(new LogRange(log.id, 1, 1));
+    AckDetails details = new AckDetails(
+        file, List.of(), List.of(), List.of(), List.of(), false, ContentProgress.NONE);
+    LogAck ack = new LogAck(true, true, file, file, 1, details);
+    copy.acknowledge(log, ack, 1_000);
+
+    copy.unconfirmedFrom = 1;
+    copy.unconfirmedContent.add(1);
+    copy.acknowledge(log, ack, 2_000);
+    assertThat(copy.grewAt).isEqualTo(1_000);
+
+    copy.unconfirmedFrom = 0;
+    copy.unconfirmedContent.add(1);
+    copy.acknowledge(log, ack, 3_000);
+    assertThat(copy.grewAt).isEqualTo(3_000);
   }
 
   @Test
