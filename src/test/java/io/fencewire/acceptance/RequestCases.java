@@ -153,7 +153,7 @@ final class RequestCases {
   /** The other JVMs learn of the end of a handler a moment late. */
   @AcceptanceCase(feature = Feature.JOBS, nodes = Nodes.HUB)
   static void aWorkerThatStopsLosesNoJob(Caller app) {
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < 10; round++) {
       Inbox<PeerRequest> begun = new Inbox<>();
       Subscription worker =
           await(app.network().handle(app.topic(), job -> begun.acknowledge(job).map(job.body())));

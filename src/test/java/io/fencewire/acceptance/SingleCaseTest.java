@@ -1,0 +1,42 @@
+package io.fencewire.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cases that kill a mutant, each alone. A mutant's test runs three times, which takes too long with the whole suite. */
+@Tag("cluster")
+class SingleCaseTest {
+  @Test
+  void aWorkerThatStopsLosesNoJob(@TempDir Path directory) throws IOException {
+    assertPasses("SPLIT JOBS aWorkerThatStopsLosesNoJob", directory);
+  }
+
+  @Test
+  void aJobFindsARemoteWorker(@TempDir Path directory) throws IOException {
+    assertPasses("TWO_JVMS JOBS aJobFindsARemoteWorker", directory);
+  }
+
+  @Test
+  void theOwnerChangesAndRemovesAMember(@TempDir Path directory) throws IOException {
+    assertPasses("SPLIT MEMBERS theOwnerChangesAndRemovesAMember", directory);
+  }
+
+  @Test
+  void aRepeatedJsonSubscriptionDeliversOnce(@TempDir Path directory) throws IOException {
+    assertPasses("TWO_JVMS MESSAGES aRepeatedJsonSubscriptionDeliversOnce", directory);
+  }
+
+  private static void assertPasses(String name, Path directory) throws IOException {
+    AcceptanceSuite suite = new AcceptanceSuite(Pattern.compile(name));
+    suite.run(directory);
+    assertThat(suite.results())
+        .isNotEmpty()
+        .allSatisfy(run -> assertThat(run.problem()).as(run.name()).isNull());
+  }
+}
