@@ -56,6 +56,28 @@ class FullHubOutboxTest {
     assertThat(net.rules(device)).allMatch(rule -> rule.bytes() == 0);
   }
 
+  /** The gateway has acknowledged them, so gossip does not send them again, and nobody calls {@code flush}. */
+  @Test
+  void aSecondHubFetchesWhatTheGatewayHasLost() {
+    fleet.startHub(0, withGroup(64 << 10));
+    net.startDevices();
+    net.run(30);
+    List<MessageId> orders = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      orders.addAll(fleet.order(net.siteDevice, MANY));
+      net.run(30);
+    }
+    net.gateway.crash(true);
+    net.gateway.loseFolder();
+    net.gateway.start();
+    net.run(30);
+
+    ReplicaHost roomy = fleet.startHub(1, withGroup(64 << 20));
+    net.run(120);
+
+    assertThat(roomy.storedIds(ORDERS)).containsAll(orders);
+  }
+
   /** If its validator fails, the hub can't take them back. */
   @ParameterizedTest(name = "the hub's validator fails: {0}")
   @ValueSource(booleans = {false, true})
