@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"log"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -131,6 +132,9 @@ func (l *link) ackCall(hub, mode, lastBatch int, messages span) buffer {
 		number(1).number(messages.from - 1).number(messages.to - messages.from)
 	switch {
 	case l.version < 7:
+		if hub != l.hub {
+			log.Fatal("a hub of 0.5.0 does not vouch for another one, and a thin device dials only one: use HUBS=1 or DEVICES=real")
+		}
 		return syncCall(syncAck).raw(query)
 	case hub == l.hub:
 		return syncCall(syncCopies).raw(query).u8(1, 0, 0, 0)
