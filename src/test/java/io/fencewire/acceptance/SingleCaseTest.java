@@ -12,27 +12,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** The cases that kill a mutant, each alone. A mutant's test runs three times, which takes too long with the whole suite. */
 @Tag("cluster")
 class SingleCaseTest {
+  @TempDir
+  Path directory;
+
   @Test
-  void aWorkerThatStopsLosesNoJob(@TempDir Path directory) throws IOException {
-    assertPasses("SPLIT JOBS aWorkerThatStopsLosesNoJob", directory);
+  void aWorkerThatStopsLosesNoJob() throws IOException {
+    assertPasses("SPLIT JOBS aWorkerThatStopsLosesNoJob");
   }
 
   @Test
-  void aJobFindsARemoteWorker(@TempDir Path directory) throws IOException {
-    assertPasses("TWO_JVMS JOBS aJobFindsARemoteWorker", directory);
+  void aJobFindsARemoteWorker() throws IOException {
+    assertPasses("TWO_JVMS JOBS aJobFindsARemoteWorker");
   }
 
   @Test
-  void theOwnerChangesAndRemovesAMember(@TempDir Path directory) throws IOException {
-    assertPasses("SPLIT MEMBERS theOwnerChangesAndRemovesAMember", directory);
+  void theOwnerChangesAndRemovesAMember() throws IOException {
+    assertPasses("SPLIT MEMBERS theOwnerChangesAndRemovesAMember");
   }
 
   @Test
-  void aRepeatedJsonSubscriptionDeliversOnce(@TempDir Path directory) throws IOException {
-    assertPasses("TWO_JVMS MESSAGES aRepeatedJsonSubscriptionDeliversOnce", directory);
+  void aRepeatedJsonSubscriptionDeliversOnce() throws IOException {
+    assertPasses("TWO_JVMS MESSAGES aRepeatedJsonSubscriptionDeliversOnce");
   }
 
-  private static void assertPasses(String name, Path directory) throws IOException {
+  private void assertPasses(String name) throws IOException {
     AcceptanceSuite suite = new AcceptanceSuite(Pattern.compile(name));
     suite.run(directory);
     assertThat(suite.results())
