@@ -37,8 +37,8 @@ final class FlushChecker {
                 && !item.author.isRemoved()
                 && !item.isReportedLost)
             .toList();
-    // A report has only a count. It is taken to mean the lost messages first, and then the lost
-    // files.
+    // A report has a count and one id. The others are taken to be the lost messages first, and
+    // then the lost files.
     own.stream()
         .filter(item -> flush.lost() > 0)
         .filter(item -> isKnown(item)
@@ -46,11 +46,12 @@ final class FlushChecker {
             && (!hasCopies(item, flush, 1, flush.endedAt())
                 || isOnlyAtLostStores(item)
                 || hasLeftEveryHubAfterALoss(item)))
-        .sorted(
-            Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
-                .thenComparing(fleet.ledger::isDone)
-                .thenComparing(item -> !isOnlyAtLostStores(item))
-                .thenComparing(item -> item.topic.hasFiles))
+        .sorted(Comparator.comparing(
+                (Publication item) -> !flush.report().contains("id " + item.id() + ")"))
+            .thenComparing(item -> hasCopies(item, flush, 1, flush.endedAt()))
+            .thenComparing(fleet.ledger::isDone)
+            .thenComparing(item -> !isOnlyAtLostStores(item))
+            .thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
     for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {

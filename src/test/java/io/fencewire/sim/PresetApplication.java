@@ -180,7 +180,7 @@ final class PresetApplication {
     ledger.accepted.add(item);
     if (receipt.copies > 0) {
       ledger.flushes.add(
-          new PublicationLedger.Flush(host, item, begunAt, world.now(), receipt.copies, 0, false));
+          new PublicationLedger.Flush(host, item, begunAt, world.now(), receipt.copies, 0, "", false));
     }
   }
 
@@ -200,12 +200,12 @@ final class PresetApplication {
               "its flush ends: " + (end.succeeded() ? end.result() + " copies" : end.cause()));
           if (end.succeeded()) {
             ledger.flushes.add(new PublicationLedger.Flush(
-                host, null, begunAt, world.now(), end.result(), 0, acceptsLoss));
+                host, null, begunAt, world.now(), end.result(), 0, "", acceptsLoss));
             acceptsLoss = false;
           } else if (end.cause() instanceof NotReplicatedException failure && !isStopped) {
             acceptsLoss |= failure.abandoned() > 0;
             ledger.flushes.add(new PublicationLedger.Flush(
-                host, null, begunAt, world.now(), 0, failure.abandoned(), acceptsLoss));
+                host, null, begunAt, world.now(), 0, failure.abandoned(), failure.toString(), acceptsLoss));
           }
         });
   }

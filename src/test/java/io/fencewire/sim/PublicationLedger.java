@@ -35,6 +35,7 @@ final class PublicationLedger {
    * @param only the message of a publish; null for a flush, which covers all that was accepted before it
    * @param copies how many it has reported; 0 if it has failed
    * @param lost how many messages and files its failure has reported as lost
+   * @param report the text of that failure, which has the id of the first; empty after a success
    */
   record Flush(
       PresetHost author,
@@ -43,6 +44,7 @@ final class PublicationLedger {
       long endedAt,
       int copies,
       long lost,
+      String report,
       boolean acceptsLoss) {}
 
   /** What an application does again and again. */
