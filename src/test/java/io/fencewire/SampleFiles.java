@@ -85,6 +85,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
         .setStorageDirectory(root.resolve("hub").toString())
         .set("peers.addressBook", root.resolve("address-book.json").toString())
         .set("files.maxBytes", "1MiB")
+        .set("presence.witness", true) // for the device list
         .set("server.handshake", HANDSHAKE_TIMEOUT)
         .set("peers.outbound", 0)
         .set("gossip.linger", "0s")

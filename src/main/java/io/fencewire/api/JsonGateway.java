@@ -1,9 +1,15 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.api.json.JsonCommandRouter;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +41,37 @@ public final class JsonGateway extends VerticleBase {
         new JsonCommandRouter(vertx, node, new NetworkAdapter(network.forJson()), hub);
     router = commands;
     files = new FileTransferServer(network);
-    return files.listen().compose(listening -> commands.listen());
+    NodeBus bus = network.bus();
+    return files
+        .listen()
+        .compose(listening -> bus.listen(
+                bus.addresses().deadlines(),
+                Asked.class,
+                message -> forwardInTime(network, message))
+            .completion())
+        .compose(listening -> commands.listen());
+  }
+
+  /** A consumer that has sent no command {@code handle} has no handler that would check a deadline for it. */
+  private static void forwardInTime(PeerNetwork network, Message<Asked> message) {
+    network
+        .deadlines()
+        .start(
+            message.body(),
+            asked -> network
+                .bus()
+                .handleInJson(asked.within(
+                    RequestDeadline.current().map(RequestDeadline::remaining).orElse(null))))
+        .onComplete(reply -> NodeBus.answer(message, new Handled(reply)), problem -> {
+          if (problem instanceof ReplyException) {
+            message.reply(problem);
+          } else {
+            NodeBus.fail(
+                message,
+                problem instanceof UndeliveredRequestException late ? late.code() : 500,
+                String.valueOf(problem.getMessage()));
+          }
+        });
   }
 
   @Override

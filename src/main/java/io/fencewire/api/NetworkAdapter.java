@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -120,5 +121,15 @@ record NetworkAdapter(PeerNetwork network) implements JsonPort {
   @Override
   public String problem(Presence presence) {
     return presence.problem();
+  }
+
+  @Override
+  public JsonObject toJson(DeviceQuery query) {
+    return query.toJson();
+  }
+
+  @Override
+  public Future<JsonObject> askDeviceService(JsonObject query) {
+    return call(() -> network.deviceService().ask(query));
   }
 }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -123,6 +124,36 @@ final class PeerDirectory {
             replied -> replied.failure() == Failure.NOT_CONNECTED,
             new Replied(Failure.NOT_CONNECTED, Bytes.EMPTY, 0),
             until)));
+  }
+
+  /** Connects as for a request on this topic, and returns the invitation key in the peer's certificate. */
+  Future<Optional<PeerId>> issuerOf(PeerId peer, String topic, long until, long reachUntil) {
+    return servers
+        .with(client -> orReach(
+            peer,
+            topic,
+            reachUntil,
+            true,
+            Replied::failure,
+            () -> sendViaServer(
+                peer,
+                DirectMessage.ISSUER_TOPIC,
+                location -> client.ask(
+                    location.server,
+                    peer,
+                    DirectMessage.ISSUER_TOPIC,
+                    0,
+                    Bytes.EMPTY,
+                    until - nanoTime.getAsLong()),
+                replied -> replied.failure() == Failure.NOT_CONNECTED,
+                new Replied(Failure.NOT_CONNECTED, Bytes.EMPTY, 0),
+                until)))
+        .compose(replied -> replied.failure() != null
+            ? Future.failedFuture(new PeerException(
+                Failure.NOT_CONNECTED, "there is no connection to " + peer.brief()))
+            : Future.succeededFuture(Optional.of(replied.body())
+                .filter(key -> key.size() > 0)
+                .map(key -> PeerId.of(key.toArray()))));
   }
 
   /** A server's answer, and the link that carries the stream if that server is in another JVM, or else 0. */

@@ -104,6 +104,8 @@ public final class PeerNetwork {
   private final PublishClient publisher;
   private final Blocks blocks;
   private final RequestClient requests;
+  private final DeviceListClient devices;
+  private final MemberRequestClient members;
   private final StreamClient streams;
   private final AnycastClient anyNode;
   private final ReaderClient readers;
@@ -120,7 +122,10 @@ public final class PeerNetwork {
     this.publisher = new PublishClient(owner, bus, servers, nanoTime, prefersLocal);
     this.blocks = new Blocks(bus, servers, nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, nanoTime);
-    this.requests = new RequestClient(vertx, bus, peers, nanoTime);
+    this.requests = new RequestClient(
+        vertx, bus, peers, new DeadlineGuard(servers, RuntimeEnvironment.of(vertx)), nanoTime);
+    this.devices = new DeviceListClient(vertx, bus, servers);
+    this.members = new MemberRequestClient(devices, requests);
     AtomicLong spare =
         vertx instanceof RuntimeEnvironment.Provider own ? own.streamBudget() : PeerStream.SPARE;
     this.streams = new StreamClient(vertx, bus, peers, nanoTime, spare);
@@ -138,7 +143,11 @@ public final class PeerNetwork {
     Vertx vertx = owner.owner();
     ServerDirectory servers = new ServerDirectory(VertxInternals.detached(owner), bus, nanoTime);
     return new RequestClient(
-        vertx, bus, new PeerDirectory(vertx, bus, servers, nanoTime), nanoTime);
+        vertx,
+        bus,
+        new PeerDirectory(vertx, bus, servers, nanoTime),
+        new DeadlineGuard(servers, RuntimeEnvironment.of(vertx)),
+        nanoTime);
   }
 
   /**
@@ -616,6 +625,49 @@ public final class PeerNetwork {
         traced -> requests.ask(given(peer, "peer"), topic, traced, given(timeout, "timeout")));
   }
 
+  /** Like {@link #request(PeerId, String, Buffer, Duration)}, with options such as a deadline. */
+  public Future<Buffer> requestPeer(
+      PeerId peer, String topic, Buffer body, DirectRequestOptions how) {
+    return bus.call(() ->
+        requestEncoded(peer, topic, BYTES.encode(given(body, "body")), how).map(BYTES::decode));
+  }
+
+  Future<Buffer> requestEncoded(PeerId peer, String topic, Buffer body, DirectRequestOptions how) {
+    Duration timeout = given(how, "request options").timeout();
+    RequestClient.check(topic, timeout);
+    return requestEncoded(
+        peer, topic, RequestClient.marked(body, how.hasDeadline(false), timeout), timeout);
+  }
+
+  /** Sends a request to the node of a member, with a deadline of 5 s. */
+  public Future<Buffer> requestMember(String member, String topic, Buffer body) {
+    return requestMember(member, topic, body, new DirectRequestOptions());
+  }
+
+  /**
+   * Sends a request to the node of a member of a private network. A hub says which node that is. Unless the options turn it
+   * off, the timeout is a deadline, after which no handler starts.
+   *
+   * @return fails with a {@link PeerException}. It does so immediately if neither this node nor a hub has a route to the
+   *     member, and if several nodes of that name answer
+   */
+  public Future<Buffer> requestMember(
+      String member, String topic, Buffer body, DirectRequestOptions how) {
+    return bus.call(
+        () -> requestMemberEncoded(member, topic, BYTES.encode(given(body, "body")), how)
+            .map(BYTES::decode));
+  }
+
+  Future<Buffer> requestMemberEncoded(
+      String member, String topic, Buffer body, DirectRequestOptions how) {
+    Duration timeout = given(how, "request options").timeout();
+    RequestClient.check(topic, timeout);
+    return RequestClient.traced(
+        topic,
+        RequestClient.marked(body, how.hasDeadline(true), timeout),
+        traced -> members.ask(given(member, "member"), topic, traced, timeout));
+  }
+
   Future<Buffer> requestEncoded(String topic, Buffer body, PeerRequestOptions how) {
     return RequestClient.traced(
         topic, body, traced -> anyNode.ask(topic, traced, given(how, "request options")));
@@ -806,6 +858,35 @@ public final class PeerNetwork {
                 .map(one -> given(one, "witness"))
                 .toList())
         .start();
+  }
+
+  /**
+   * Reads a page of the device list. A hub reads its own. Any other node asks a hub, which needs a role that names
+   * {@code fencewire.devices} among its requests; no wildcard grants that.
+   *
+   * @return fails with a {@link PermissionDeniedException} without that right, and with an {@link IllegalStateException} if no hub answers
+   */
+  public Future<DevicePage> devices(DeviceQuery query) {
+    return bus.call(() -> devices.ask(given(query, "query").toJson()).map(DevicePage::new));
+  }
+
+  /**
+   * Takes a device that is gone for good off the list of all hubs, until it is seen again. It stays a member. Only a hub can do that.
+   *
+   * @return false if it is not listed. Fails with an {@link IllegalArgumentException} if it has a route
+   */
+  public Future<Boolean> dismissDevice(PeerId device) {
+    return bus.call(() -> devices
+        .ask(JsonObject.of("do", "dismiss", "device", given(device, "device").toString()))
+        .map(reply -> reply.getBoolean("isDismissed")));
+  }
+
+  DeviceListClient deviceService() {
+    return devices;
+  }
+
+  DeadlineGuard deadlines() {
+    return requests.deadlines();
   }
 
   NodeBus bus() {

@@ -8,7 +8,10 @@ import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.PresenceReport;
 import io.fencewire.protocol.wire.WireException;
@@ -65,6 +68,7 @@ public final class Presence {
   private @Nullable PeerId ownWitness;
   private Set<PeerId> first = Set.of();
   private long searchAt = Long.MIN_VALUE;
+  private Authorizer checkedUnder = Authorizer.OPEN;
 
   Presence(PeerNetwork network, NodeBus bus, Collection<PeerId> named) {
     if (named.size() > PresenceView.WITNESSES_MAX) {
@@ -187,6 +191,13 @@ public final class Presence {
     context.owner().setTimer(TICK_MILLIS, timer -> tick());
     if (now() >= searchAt) {
       search();
+    }
+    PolicyState policy = bus.policy();
+    if (policy != null && !policy.current().equals(checkedUnder)) {
+      checkedUnder = policy.current();
+      update(() -> view.dropRemoved(
+          node -> policy.current().member(node, policy.namingIssuerOf(node)).state()
+              == MemberState.REMOVED));
     }
     Map<WitnessState, PresenceQuery> queries = new LinkedHashMap<>();
     update(() -> queries.putAll(view.poll(first, findsWitnesses(), now())));

@@ -32,6 +32,7 @@ final class PresenceView {
   // The online nodes that are witnesses too, as other witnesses say.
   private final Set<PeerId> referred = new LinkedHashSet<>();
   private List<NodePresence> changes = new ArrayList<>();
+  private Predicate<PeerId> isRemoved = node -> false;
   private boolean followsReferrals;
   private boolean isReady;
   private long version;
@@ -74,7 +75,8 @@ final class PresenceView {
 
   void answered(WitnessState witness, PresenceReport report, long now) {
     WitnessState.Standing before = witness.standing();
-    Map<PeerId, Claim> news = witness.answered(report, now);
+    Map<PeerId, Claim> news = new LinkedHashMap<>(witness.answered(report, now));
+    news.keySet().removeIf(isRemoved);
     news.forEach((node, claim) -> {
       Map<WitnessState, Claim> all = claims.computeIfAbsent(node, none -> new LinkedHashMap<>(2));
       all.keySet().removeIf(other -> !other.equals(witnesses.get(other.id)));
@@ -88,6 +90,12 @@ final class PresenceView {
           .toList()
           .forEach(this::forget);
     }
+  }
+
+  /** Drops the nodes that the owner has removed. A witness may report them for a while longer. */
+  void dropRemoved(Predicate<PeerId> test) {
+    isRemoved = test;
+    nodes.values().stream().filter(one -> test.test(one.node())).toList().forEach(this::forget);
   }
 
   private void forget(NodePresence old) {

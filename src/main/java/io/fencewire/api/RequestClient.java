@@ -20,6 +20,7 @@ import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.RefusalCause;
+import io.fencewire.protocol.wire.RequestDeadlineFormat;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
@@ -41,7 +42,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to peers, and runs the handlers of incoming ones. */
-record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime) {
+record RequestClient(
+    Vertx vertx, NodeBus bus, PeerDirectory peers, DeadlineGuard deadlines, LongSupplier nanoTime) {
   private static final int TRIES_MAX = 3;
   private static final long RETRY_MILLIS = 100;
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -81,6 +83,13 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
           "a request has a timeout, and no time to live: call setTimeToLive(null)");
     }
     return MessageTracer.send(SpanKind.RPC, topic, body, true, sender);
+  }
+
+  /** An encoded request whose timeout is a deadline, if it is to have one. */
+  static Buffer marked(Buffer body, boolean hasDeadline, Duration timeout) {
+    return hasDeadline
+        ? Buffer.buffer(RequestDeadlineFormat.mark(body.getBytes(), timeout.toMillis()))
+        : body;
   }
 
   /** Adapts a handler without headers to encoded bodies. */
@@ -258,7 +267,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       Message<Asked> message,
       HandlerLimiter limiter,
       Function<PeerRequest, Future<Buffer>> handler) {
-    return answer(message.body(), handler).andThen(end -> {
+    return deadlines.start(message.body(), asked -> answer(asked, handler)).andThen(end -> {
       limiter.free();
       if (end.succeeded()) {
         NodeBus.answer(message, end.result());

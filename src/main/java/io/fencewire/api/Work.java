@@ -70,6 +70,24 @@ public final class Work<Q, A> {
         network.requestEncoded(peer, topic, question.encode(body), timeout).map(answer::decode));
   }
 
+  /** Like {@link PeerNetwork#requestPeer}. */
+  public Future<A> requestPeer(PeerId peer, Q body, DirectRequestOptions how) {
+    return network.call(
+        () -> network.requestEncoded(peer, topic, question.encode(body), how).map(answer::decode));
+  }
+
+  /** Sends a request to the node of a member, with a deadline of 5 s. */
+  public Future<A> requestMember(String member, Q body) {
+    return requestMember(member, body, new DirectRequestOptions());
+  }
+
+  /** Like {@link PeerNetwork#requestMember(String, String, Buffer, DirectRequestOptions)}. */
+  public Future<A> requestMember(String member, Q body, DirectRequestOptions how) {
+    return network.call(() -> network
+        .requestMemberEncoded(member, topic, question.encode(body), how)
+        .map(answer::decode));
+  }
+
   /** Like {@link PeerNetwork#request(String, Buffer)}. */
   public Future<A> request(Q body) {
     return request(body, new PeerRequestOptions());

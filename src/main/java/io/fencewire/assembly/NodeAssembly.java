@@ -30,9 +30,13 @@ import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.WebSocketSettings;
 import io.fencewire.service.blob.BlobSettings;
 import io.fencewire.service.blob.BlobVerticle;
+import io.fencewire.service.devices.AuthorCollector;
+import io.fencewire.service.devices.DeviceSettings;
+import io.fencewire.service.devices.DeviceVerticle;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.MembershipVerticle;
+import io.fencewire.service.presence.PeerRecorder;
 import io.fencewire.service.presence.WitnessVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
@@ -81,6 +85,8 @@ public final class NodeAssembly {
   private final @Nullable MembershipStore membership;
   private final List<PeerServerVerticle> servers = new ArrayList<>();
   private final ContentIndex contents = new ContentIndex();
+  private final PeerRecorder recorder;
+  private final AuthorCollector authors;
   private @Nullable DiskJournal journal;
   private @Nullable FileMonitor fileMonitor;
   private @Nullable JobRegistry jobs;
@@ -101,6 +107,8 @@ public final class NodeAssembly {
     this.identity = credentials.identity();
     this.self = identity.peerId();
     this.membership = credentials.membership();
+    this.recorder = new PeerRecorder(node);
+    this.authors = new AuthorCollector(environment.clocks().nanoTime());
     if (membership == null) {
       given.mustSuitOpenNetwork();
     }
@@ -166,7 +174,7 @@ public final class NodeAssembly {
    * Creates the verticles, in the order of their start. Call it once.
    *
    * <p>First come the membership of a private network, heartbeat, history, the file service, gossip, the configured
-   * tables and the groups, so that they are ready for the first connection. Then come the servers, which share a port,
+   * tables, the groups and the device list, so that they are ready for the first connection. Then come the servers, which share a port,
    * and the refresher, which starts to dial. Last come reach, work, the LAN beacons, the witness, the JSON gateway
    * and the verticle that drains running jobs.
    *
@@ -190,6 +198,9 @@ public final class NodeAssembly {
     }
     if (has(Role.GOSSIP)) {
       parts.addAll(messageParts());
+    }
+    if (has(Role.GOSSIP) && options.gossip().signs()) {
+      parts.add(deviceService());
     }
     if (has(Role.SERVER)) {
       servers.add(environment.newServer(node, options.server().share(0), identity));
@@ -256,6 +267,7 @@ public final class NodeAssembly {
             environment.clocks().wallMillis())
         .withCopyDefaults(options.journal().copies())
         .withContents(contents)
+        .withBatchListener(keepsDeviceList() ? authors::added : batch -> {})
         .savingStarts(starts == null ? number -> {} : starts::raise)
         .replicating(options.journal().givePerSecond(), history.failures()));
     for (ConfiguredTableSpec table : options.journal().rules().tables()) {
@@ -281,6 +293,28 @@ public final class NodeAssembly {
         journal,
         contents,
         environment::createScratch);
+  }
+
+  /** A directory alone does not make a node the hub of a fleet. */
+  private boolean keepsDeviceList() {
+    return kind() == NodeKind.HUB
+        && options.gossip().signs()
+        && (options.journal().rules().retainsAll()
+            || options.isWitness()
+            || !options.groups().isEmpty());
+  }
+
+  private DeviceVerticle deviceService() {
+    return new DeviceVerticle(
+        new DeviceSettings(
+            node,
+            self,
+            keepsDeviceList() ? journal : null,
+            kind() == NodeKind.EDGE,
+            credentials.isLasting(),
+            options.server().times().silence()),
+        recorder,
+        authors);
   }
 
   private GroupHub groupHub() {
@@ -342,7 +376,7 @@ public final class NodeAssembly {
           environment.newBeaconTransport(node, options.server().listen(), isDialable())));
     }
     if (options.isWitness()) {
-      parts.add(new WitnessVerticle(node, self));
+      parts.add(new WitnessVerticle(node, self, recorder));
     }
     return parts;
   }

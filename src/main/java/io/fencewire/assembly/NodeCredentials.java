@@ -16,4 +16,14 @@ public record NodeCredentials(
     SigningIdentity identity,
     long startNumber,
     @Nullable StartCounter starts,
-    @Nullable MembershipStore membership) {}
+    @Nullable MembershipStore membership,
+    boolean isLasting) {
+  /** An identity outlasts a restart if it has a key file. */
+  public NodeCredentials(
+      SigningIdentity identity,
+      long startNumber,
+      @Nullable StartCounter starts,
+      @Nullable MembershipStore membership) {
+    this(identity, startNumber, starts, membership, starts != null);
+  }
+}

@@ -179,6 +179,26 @@ public record BusAddresses(String node) {
     return prefix() + "presence";
   }
 
+  /** Where applications ask about devices, in JSON. */
+  public String devices() {
+    return prefix() + "devices";
+  }
+
+  /** Where any JVM that keeps the device list answers the other parts. */
+  public String deviceList() {
+    return prefix() + "device-list";
+  }
+
+  /** The same for one JVM. */
+  public String deviceList(String jvm) {
+    return deviceList() + ".of." + jvm;
+  }
+
+  /** Where a request with a deadline is checked before a JSON consumer gets it. */
+  public String deadlines() {
+    return prefix() + "deadlines";
+  }
+
   /** Where a hub lists its consumer groups. */
   public String groups() {
     return prefix() + "groups";

@@ -55,6 +55,9 @@ public final class JsonMapper {
           .put("peer", asked.peer().toString())
           .put("topic", asked.topic())
           .put("call", HexFormat.of().toHexDigits(asked.call()));
+      if (asked.remainingMillis() > 0) {
+        request.put("remainingMillis", asked.remainingMillis());
+      }
       byte[] body = asked.body().toArray();
       return withHeaders(
           withBody(request, EnvelopeFormat.strip(body)),

@@ -17,6 +17,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.RefusalCause;
+import io.fencewire.protocol.wire.RequestDeadlineFormat;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
@@ -373,6 +374,10 @@ public final class NodeBus {
   }
 
   private Future<Handled> askInJson(DirectMessage.Asked asked, long timeoutMillis) {
+    if (RequestDeadlineFormat.timeoutMillis(asked.body())
+        > 0) { // it comes back without the mark, unless it is late
+      return askNear(addresses.deadlines(), asked, timeoutMillis, Handled.class);
+    }
     return askInJson(
         addresses.jsonHandler(asked.topic()),
         asked,

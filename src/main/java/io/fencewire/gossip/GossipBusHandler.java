@@ -173,6 +173,17 @@ final class GossipBusHandler {
     // Queries.
     on(ListTopics.class, this::listTopics);
     on(MemberMessage.AskRevoked.class, this::listRevoked);
+    on(
+        StoreMessage.AskRefused.class,
+        (ask, message, now) -> NodeBus.answer(
+            message,
+            new StoreMessage.Refused(!gossip
+                .replication()
+                .store()
+                .verdicts()
+                .apply(ask.batch())
+                .verdicts()
+                .isAccepted(ask.index()))));
     onQuery(
         StoreMessage.ListWaits.class,
         () -> new StoreMessage.WaitList(

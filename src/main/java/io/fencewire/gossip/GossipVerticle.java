@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -107,6 +108,7 @@ public final class GossipVerticle extends VerticleBase {
   private long givePerSecond;
   private CopyDefaults copyDefaults = CopyDefaults.NONE;
   private ContentIndex contents = new ContentIndex();
+  private Consumer<Batch> batchListener = batch -> {};
   private Runnable removeHealthCheck = () -> {};
   private Runnable removeStallCheck = () -> {};
   private FailureLog failures;
@@ -188,6 +190,12 @@ public final class GossipVerticle extends VerticleBase {
   /** Sets where the file service of this JVM reports its content. */
   public GossipVerticle withContents(ContentIndex index) {
     contents = index;
+    return this;
+  }
+
+  /** Sets what is called with each verified batch that is new in the store. Call it before the start. */
+  public GossipVerticle withBatchListener(Consumer<Batch> listener) {
+    batchListener = listener;
     return this;
   }
 
@@ -331,6 +339,7 @@ public final class GossipVerticle extends VerticleBase {
         wallMillis,
         siblings,
         this::stats);
+    gossip.replication().onAdded(batchListener);
     contents.onChange(log -> inTurn(() -> gossip.replication().contentChanged(log)));
     removeHealthCheck =
         bus.health().add(HealthRegistry.Subject.REDUNDANCY, this::findLostRedundancy);

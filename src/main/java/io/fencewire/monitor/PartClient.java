@@ -30,10 +30,16 @@ public final class PartClient {
   /** The addresses at which a JVM's services report their metrics, by name. */
   public static Map<String, String> services(NodeBus bus, String jvm) {
     return Map.of(
-        "reach", bus.addresses().reach(jvm),
-        "work", bus.addresses().work(jvm),
-        "history", bus.addresses().history(jvm),
-        "files", bus.addresses().files(jvm));
+        "reach",
+        bus.addresses().reach(jvm),
+        "work",
+        bus.addresses().work(jvm),
+        "history",
+        bus.addresses().history(jvm),
+        "files",
+        bus.addresses().files(jvm),
+        "devices",
+        bus.addresses().deviceList(jvm));
   }
 
   /** Queries any instance of a role. A failure names the role and the node. */

@@ -57,6 +57,8 @@ public final class SampleList {
       "peers_version",
       "version",
       "sync_state",
+      "state",
+      "listed",
       "state");
 
   private final Map<String, String> common;

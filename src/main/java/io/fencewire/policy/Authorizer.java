@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -120,6 +121,33 @@ public final class Authorizer {
           : null;
     }
     return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
+  }
+
+  /** Why a node lacks a right that no wildcard grants; null if it is the owner, or its role names this topic among its requests. */
+  public @Nullable String explicitDenial(
+      PeerId node, @Nullable PeerId issuer, String topic, String action) {
+    MemberStatus member = member(node, issuer);
+    if (isOpen()) {
+      return "in an open network, only hubs may " + action;
+    }
+    return member.equals(Policy.OWNER)
+            || (policy != null
+                && member.isActive()
+                && policy.requests(member.role()).contains(topic))
+        ? null
+        : denial(
+            node,
+            member,
+            "may not " + action + "; its role needs the right to request '" + topic
+                + "', which no wildcard grants");
+  }
+
+  /** The topics on which a node may publish. */
+  public TopicFilter publishTopics(PeerId node, @Nullable PeerId issuer) {
+    MemberStatus member = member(node, issuer);
+    return policy == null
+        ? TopicFilter.ALL
+        : ReadScope.of(policy.publishes(member.role()), node, member.name()).topics();
   }
 
   /** Whether the policy can limit what a member reads. */

@@ -261,6 +261,11 @@ public final class Policy {
     return roles.getOrDefault(role, NO_RIGHTS).publish();
   }
 
+  /** The patterns on which a role may send requests. */
+  List<String> requests(String role) {
+    return roles.getOrDefault(role, NO_RIGHTS).request();
+  }
+
   /** Whether a node has an entry of its own, so that its certificate does not count. */
   public boolean lists(PeerId node) {
     PolicyEntry entry = entries.get(node);

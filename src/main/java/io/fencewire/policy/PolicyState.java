@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -311,6 +312,39 @@ public final class PolicyState {
       followHubs(current.member(node.identity(), node.certificate().issuer()).role());
       hubs.add(hub);
     }
+  }
+
+  /** Whether it remembers the handshake of a node. */
+  public boolean hasMet(PeerId node) {
+    synchronized (nodes) {
+      return nodes.containsKey(node) || owners.containsKey(node);
+    }
+  }
+
+  /** Whether a remembered node has said that it stores messages on disk. */
+  public boolean isReplica(PeerId node) {
+    synchronized (nodes) {
+      MemberNode known = nodes.get(node);
+      return known != null && known.isReplica();
+    }
+  }
+
+  /** The other nodes of an active member that are known here or listed in the policy. */
+  public List<PeerId> nodesOf(String member) {
+    Authorizer authorizer = current;
+    Policy policy = authorizer.policy();
+    Stream<PeerId> listed = policy == null
+        ? Stream.empty()
+        : policy.content().entries().stream()
+            .filter(entry -> !entry.isInvitation())
+            .map(PolicyEntry::key);
+    return Stream.concat(knownNodes().stream(), listed)
+        .distinct()
+        .filter(node -> {
+          MemberStatus status = authorizer.member(node, namingIssuerOf(node));
+          return status.name().equals(member) && status.isActive() && !node.equals(self.identity());
+        })
+        .toList();
   }
 
   /** The remembered nodes, the latest last. */

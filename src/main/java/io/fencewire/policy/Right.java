@@ -29,6 +29,8 @@ public enum Right {
           "lookups",
           "devices",
           "hubs",
+          "deadline",
+          "kept.devices",
           "kept.groups",
           "kept.blobs",
           "kept.sync",

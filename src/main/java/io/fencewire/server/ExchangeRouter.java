@@ -20,6 +20,7 @@ import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.RequestDeadlineFormat;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -123,11 +124,23 @@ final class ExchangeRouter {
       asker.accept(Answer.failed(Failure.NO_HANDLER, denial));
       return;
     }
+    boolean hasDeadline = RequestDeadlineFormat.timeoutMillis(ask.body()) > 0;
+    if (hasDeadline && version(connection) < RequestDeadlineFormat.SINCE_VERSION) {
+      asker.accept(Answer.failed(
+          Failure.UNSUPPORTED,
+          ask.peer().brief()
+              + " runs 0.5.0 or earlier, and would ignore the request's deadline. Upgrade it, or send the request without one:"
+              + " setDeadline(false) in Java, \"deadline\": false in JSON, or --no-deadline"));
+      return;
+    }
     connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
     Bytes body = EnvelopeFormat.forPeer(version(connection), ask.body());
     if (connection
         .requests()
-        .ask(new Ask(ask.peer(), ask.topic(), ask.call(), body, ask.deadline()), asker)) {
+        .ask(
+            new Ask(ask.peer(), ask.topic(), ask.call(), body, ask.deadline()),
+            hasDeadline ? port.sleptNanos() : 0,
+            asker)) {
       writeRequests(connection, now);
       connection.deadlines().setNoLater(TimeoutKind.REQUEST, ask.deadline());
     } else {
@@ -213,6 +226,17 @@ final class ExchangeRouter {
                 request.id(),
                 Failure.NO_HANDLER,
                 Bytes.wrap(denial.getBytes(StandardCharsets.UTF_8))));
+      } else if (request.topic().equals(RequestDeadlineFormat.TOPIC)
+          && connection.requests().begin(request)) {
+        long remaining =
+            connection.requests().remainingNanos(request.call(), now, port.sleptNanos());
+        if (remaining <= 0) {
+          connection.rate().take(size, now);
+        }
+        connection
+            .requests()
+            .reply(new Reply(request.id(), null, RequestDeadlineFormat.reply(remaining)), true);
+        writeReplies(connection);
       } else if (!stopping && connection.requests().begin(request)) {
         counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
         Bytes body = EnvelopeFormat.fromPeer(version(connection), request.body());

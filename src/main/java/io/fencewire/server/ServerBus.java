@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.bus.BurstSplitter;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.StreamBridge;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.BusRecord;
@@ -503,6 +504,11 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
+  public long sleptNanos() {
+    return RuntimeEnvironment.of(context.owner()).sleptNanos().getAsLong();
+  }
+
+  @Override
   public void requested(ServerConnection connection, Request request) {
     ConnectionToken token = connection.token();
     long id = request.id();
@@ -531,7 +537,12 @@ final class ServerBus implements ServerPort {
     return connection == null || request == null
         ? null
         : new DirectMessage.Asked(
-            connection.facts().peer(), request.topic(), request.call(), request.body());
+            connection.facts().peer(),
+            request.topic(),
+            request.call(),
+            request.body(),
+            token.serverId(),
+            0);
   }
 
   private static Bytes why(Throwable problem) {

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A peer server's effects other than socket I/O. It never calls back synchronously. */
 interface ServerPort {
+  /** How long the machine has slept. The server's clock stops meanwhile. */
+  default long sleptNanos() {
+    return 0;
+  }
+
   /** Opens a socket; {@link PeerServer#opened} or {@link PeerServer#socketClosed} follows. */
   SocketPort dial(ListenAddress address);
 

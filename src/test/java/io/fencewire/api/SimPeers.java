@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.DirectMessage.Offered;
@@ -29,7 +30,12 @@ public final class SimPeers {
     ServerDirectory servers = new ServerDirectory(vertx.getOrCreateContext(), bus, actor::nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, actor::nanoTime);
     this.bus = bus;
-    this.requests = new RequestClient(vertx, bus, peers, actor::nanoTime);
+    this.requests = new RequestClient(
+        vertx,
+        bus,
+        peers,
+        new DeadlineGuard(servers, RuntimeEnvironment.of(vertx)),
+        actor::nanoTime);
     this.streams = new StreamClient(vertx, bus, peers, actor::nanoTime, new AtomicLong(SPARE));
   }
 

@@ -223,7 +223,10 @@ final class HouseRules {
           "service.table",
           "bus bus.message storage.table peer protocol.wire storage.file storage.journal"),
       room("service.work", "bus bus.message peer"),
-      room("service.presence", "api bus peer policy protocol.wire"),
+      room("service.presence", "api bus bus.message monitor peer policy protocol.wire"),
+      room(
+          "service.devices",
+          "api bus bus.message monitor peer policy protocol.wire service.presence storage.file storage.journal"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
@@ -297,7 +300,11 @@ final class HouseRules {
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishRouter PublishOptions"
               + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
-              + " ValidatorRegistration Work"),
+              + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
+      room("service.presence", "PeerRecorder"),
+      room(
+          "service.devices",
+          "AuthorCollector DeviceFile DeviceSettings DeviceFormatter DeviceListService DeviceQueryServer DeviceSelector DeviceSync HubFinder MemberLocator MessageTraceService StatusReporter TraceJudge"),
       room(
           "api.client",
           "ApiAccess EnvelopeCodec MessageTracer NetworkPort OpenTelemetryAdapter"
@@ -340,7 +347,7 @@ final class HouseRules {
               + " JsonDelivery JsonFileCommands JsonFormat JsonGroupCommands JsonGroupInstance JsonHandlerCommands JsonHubDrainCommands"
               + " JsonPage JsonPort JsonPresenceCommands JsonReaderCommands JsonSubscription"
               + " JsonSubscriptionCommands JsonTableCommands KeyedTaskQueue PresenceScope"
-              + " JsonGatewayExchange JsonMemberCommands"),
+              + " JsonGatewayExchange JsonMemberCommands JsonDeviceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",

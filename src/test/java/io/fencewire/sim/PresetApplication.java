@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.MemoryStreams;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.FileFetchOptions;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileReference;
@@ -15,9 +16,11 @@ import io.fencewire.api.Message;
 import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.PublishedFile;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.RequestDeadline;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -70,13 +73,17 @@ final class PresetApplication {
       case DEVICE -> {
         read(PresetTopic.COMMANDS);
         openPrices();
+        register(() -> peers.handle(PresetOwner.DEVICE_TOPIC, this::openDoor));
         if (fleet.hasFirmware) {
           read(PresetTopic.FIRMWARE);
         }
       }
-      case OFFICE ->
-        register(() -> peers.handle(
-            PresetOwner.OFFICE_TOPIC, request -> Future.succeededFuture(request.body())));
+      case OFFICE -> {
+        if (host.handlesRequests) {
+          register(() -> peers.handle(
+              PresetOwner.OFFICE_TOPIC, request -> Future.succeededFuture(request.body())));
+        }
+      }
       case INSTANCE -> joinGroups();
       default -> {} // it runs as the program does, without an application
     }
@@ -179,8 +186,8 @@ final class PresetApplication {
     item.accept(receipt.id, world.now());
     ledger.accepted.add(item);
     if (receipt.copies > 0) {
-      ledger.flushes.add(
-          new PublicationLedger.Flush(host, item, begunAt, world.now(), receipt.copies, 0, "", false));
+      ledger.flushes.add(new PublicationLedger.Flush(
+          host, item, begunAt, world.now(), receipt.copies, 0, "", false));
     }
   }
 
@@ -205,7 +212,14 @@ final class PresetApplication {
           } else if (end.cause() instanceof NotReplicatedException failure && !isStopped) {
             acceptsLoss |= failure.abandoned() > 0;
             ledger.flushes.add(new PublicationLedger.Flush(
-                host, null, begunAt, world.now(), 0, failure.abandoned(), failure.toString(), acceptsLoss));
+                host,
+                null,
+                begunAt,
+                world.now(),
+                0,
+                failure.abandoned(),
+                failure.toString(),
+                acceptsLoss));
           }
         });
   }
@@ -239,6 +253,34 @@ final class PresetApplication {
             world.fail("PR8", host + " has got the reply to another request: " + reply.result());
           }
         });
+  }
+
+  /** Sends a device a request with a deadline, by its name if it has one. The body says when the time is over, and whom it is for. */
+  Future<Buffer> requestDoor(PresetHost device, Duration timeout) {
+    Buffer body =
+        Buffer.buffer().appendLong(world.now() + timeout.toNanos()).appendString(device.member);
+    DirectRequestOptions options =
+        new DirectRequestOptions().setTimeout(timeout).setDeadline(true);
+    return (fleet.owner == null
+            ? peers.requestPeer(device.id(), PresetOwner.DEVICE_TOPIC, body, options)
+            : peers.requestMember(device.member, PresetOwner.DEVICE_TOPIC, body, options))
+        .onFailure(problem -> host.note(() -> "its request to " + device + " fails: " + problem));
+  }
+
+  /** PR29: no handler starts after the deadline, is promised more time than there is, or gets another member's request. */
+  private Future<Buffer> openDoor(PeerRequest request) {
+    long left = request.body().getLong(0) - world.now();
+    long promised = RequestDeadline.current()
+        .map(deadline -> deadline.remaining().toNanos())
+        .orElse(Long.MAX_VALUE);
+    String meant = request.body().getString(Long.BYTES, request.body().length());
+    if (left <= 0 || promised > left || !meant.equals(host.member)) {
+      world.fail(
+          "PR29",
+          host + " starts a request for " + meant + " with " + left + " ns left, and is told of "
+              + promised + " ns");
+    }
+    return Future.succeededFuture(request.body());
   }
 
   // Receiving.

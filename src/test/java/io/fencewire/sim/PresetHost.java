@@ -66,6 +66,9 @@ final class PresetHost {
   /** Whether its disk has ever been full, so that it had less room than that. */
   boolean hasHadFullDisk;
 
+  /** Whether the application of an office registers its usual handler. */
+  boolean handlesRequests = true;
+
   private final PresetFleet fleet;
   private final World world;
   private final String name;
@@ -206,7 +209,9 @@ final class PresetHost {
     NodeOptions options = configuration.options();
     boolean wasDiskFull = isDiskFull;
     started
-        .start(options, () -> new NodeCredentials(identity, start, null, openMembership(options)))
+        .start(
+            options,
+            () -> new NodeCredentials(identity, start, null, openMembership(options), true))
         .compose(done -> started.deployApplication(context -> {
           application = new PresetApplication(fleet, this, context);
           fleet.changed();

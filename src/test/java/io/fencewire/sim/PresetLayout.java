@@ -72,9 +72,15 @@ final class PresetLayout {
 
   /** Writes the configurations of the machines that were added, and creates their network. */
   void configureAll() {
+    configureAll(List.of());
+  }
+
+  /** The same, but these machines get no invitation of their own. */
+  void configureAll(List<PresetHost> uninvited) {
     fleet.hosts.forEach(this::configure);
     if (fleet.owner != null) {
       fleet.owner.create(fleet.hosts.stream()
+          .filter(host -> !uninvited.contains(host))
           .filter(host -> host.kind != PresetHost.Kind.STRANGER || choices.oneIn(2))
           .toList());
     }

@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -110,6 +111,10 @@ final class PresetLoad {
 
   private void work(PresetHost host, PresetApplication application, boolean isBusy) {
     if (host.kind == PresetHost.Kind.OFFICE) {
+      List<PresetHost> devices = fleet.all(PresetHost.Kind.DEVICE);
+      var unused = application.requestDoor(
+          devices.get(choices.pick(devices.size())),
+          Duration.ofMillis(choices.among(300, 2_000, 5_000)));
       publish(
           host, application, choices.oneIn(2) ? PresetTopic.PRICES : PresetTopic.COMMANDS, 200, 1);
       if (fleet.hasFirmware && choices.oneIn(3)) {

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 /** The owner of the private network in the schedule {@code presets}. Each command runs on a new node, as in the product. */
 final class PresetOwner {
   static final String OFFICE_TOPIC = "stock";
+  static final String DEVICE_TOPIC = "doors";
 
   private static final int ROOT_KEY = 1_000;
   private static final int OWNER_KEY = ROOT_KEY + 1;
@@ -80,10 +81,10 @@ final class PresetOwner {
                     ofDevices.stream().map(prefix -> prefix + "{name}"),
                     Stream.of("orders/{name}/*"))
                 .toList(),
-            List.of(),
+            List.of(DEVICE_TOPIC),
             List.of(OFFICE_TOPIC)))
         .setReads("device", ofOffice)
-        .setRole(new RoleRights("office", ofOffice, List.of(OFFICE_TOPIC), List.of()))
+        .setRole(new RoleRights("office", ofOffice, List.of(OFFICE_TOPIC), List.of(DEVICE_TOPIC)))
         .setReads("office", List.of())
         .setRole(new RoleRights("instance", List.of(), List.of("groups/*"), List.of()))
         .setReads("instance", List.of(PresetTopic.ORDERS.pattern(), PresetTopic.SCANS.pattern()));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR27.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR29.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -44,6 +44,7 @@ public final class PresetSchedule implements Schedule {
     private final EvictionChecker evictions;
     private final ProgressChecker progress;
     private final RecoveryChecker recovery;
+    private final DeviceListChecker devices;
     private final List<Runnable> eachSecond;
 
     private Run(World world) {
@@ -62,6 +63,7 @@ public final class PresetSchedule implements Schedule {
       this.evictions = new EvictionChecker(fleet);
       this.progress = new ProgressChecker(fleet, deliveries);
       this.recovery = new RecoveryChecker(fleet, monitor, progress);
+      this.devices = new DeviceListChecker(fleet);
       this.eachSecond = List.of(
           monitor::tick,
           new FlushChecker(fleet)::tick,
@@ -89,6 +91,7 @@ public final class PresetSchedule implements Schedule {
       if (seconds % 5 == 0) {
         deliveries.tick();
         evictions.tick();
+        devices.tick();
         progress.tick();
       }
       world.after(SECOND, () -> tick(seconds + 1));
@@ -139,6 +142,7 @@ public final class PresetSchedule implements Schedule {
       }
       deliveries.checkEnd();
       recovery.checkEnd();
+      devices.checkEnd();
       if (deliveries.debts().isEmpty() && fleet.memberHubs().stream().allMatch(PresetHost::works)) {
         evictions.checkEmptyUploads();
         if (choices.oneIn(8)) {

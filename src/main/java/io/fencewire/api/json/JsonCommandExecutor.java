@@ -1,5 +1,6 @@
 package io.fencewire.api.json;
 
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
@@ -7,6 +8,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerPath;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.Work;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.reader.ReaderClient;
@@ -22,6 +24,7 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.MemberPatterns;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -42,7 +45,7 @@ public final class JsonCommandExecutor {
   private static final String COMMANDS =
       "publish, flush, subscribe, unsubscribe, startReader, stopReader, readers, deadLetters, retry, discard, seek, skipped,"
           + " deleteReader, syncStatus, membership,"
-          + " consume, leave, groups, replay, latest, purge, request, handle, drain, peers, presence,"
+          + " consume, leave, groups, replay, latest, purge, request, handle, drain, peers, presence, devices, dismissDevice, trace,"
           + " publishFile, startUpload, writeChunk, finishUpload, fetchFile, startDownload, readChunk, transferStatus, cancelTransfer, files,"
           + " startHubDrain, hubDrainStatus, cancelHubDrain, connect, disconnect or ban";
 
@@ -98,6 +101,9 @@ public final class JsonCommandExecutor {
         case "files" -> files.list(request);
         case "request" -> request(request);
         case "presence" -> presence.read(request);
+        case "devices" -> new JsonDeviceCommands(port).list(request);
+        case "dismissDevice" -> new JsonDeviceCommands(port).dismiss(request);
+        case "trace" -> new JsonDeviceCommands(port).trace(request);
         case "peers" -> peers(request);
         case "connect" -> connect(request);
         case "disconnect" -> disconnect(request);
@@ -273,19 +279,32 @@ public final class JsonCommandExecutor {
     return network.purge(topic).map(done -> new JsonObject().put("topic", topic));
   }
 
-  /** Sends a request to the named peer, or else to any node that handles the topic. */
+  /** Sends a request to the named member or peer, or else to any node that handles the topic. */
   private Future<JsonObject> request(JsonCommandParser request) {
     PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
     String topic = request.text("topic", JsonCommandParser::topic);
     Envelope<Buffer> body = request.envelope();
     Duration timeout =
         Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, TIMEOUT_SECONDS));
-    boolean isRepeatable = peer == null && request.flag("repeatable");
+    String member = request.has("member") ? request.text("member", MemberPatterns::parse) : null;
+    if (member != null && peer != null) {
+      throw new JsonCommandParser.Fault("member", "give either member or peer");
+    }
+    boolean isToAny = peer == null && member == null;
+    boolean isRepeatable = isToAny && request.flag("repeatable");
+    DirectRequestOptions how = new DirectRequestOptions().setTimeout(timeout);
+    if (!isToAny && request.has("deadline")) {
+      how.setDeadline(request.flag("deadline"));
+    }
     request.end();
-    Future<Envelope<Buffer>> answer = peer == null
-        ? network.requestWithHeaders(
-            topic, body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable))
-        : network.requestWithHeaders(peer, topic, body, timeout);
+    Work<Envelope<Buffer>, Envelope<Buffer>> work =
+        network.topic(topic).withHeaders().answeredWithHeaders(EnvelopeCodec.RAW);
+    Future<Envelope<Buffer>> answer = member != null
+        ? work.requestMember(member, body, how)
+        : peer != null
+            ? work.requestPeer(peer, body, how)
+            : work.request(
+                body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable));
     return answer.map(given -> JsonMapper.withHeaders(
         JsonMapper.withBody(new JsonObject(), given.value().getBytes()),
         ApiAccess.get().headersToSend(given)));

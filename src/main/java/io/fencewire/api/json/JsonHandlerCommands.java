@@ -2,6 +2,7 @@ package io.fencewire.api.json;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
+import io.fencewire.api.RequestDeadline;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.JobRegistry;
@@ -96,7 +97,8 @@ final class JsonHandlerCommands {
 
   private Future<Buffer> forward(JsonHandler handler, PeerRequest request) {
     Bytes body = Bytes.wrap(request.body().getBytes());
-    return bus.handleInJson(new Asked(request.from(), request.topic(), request.call(), body))
+    return bus.handleInJson(new Asked(request.from(), request.topic(), request.call(), body)
+            .within(RequestDeadline.current().map(RequestDeadline::remaining).orElse(null)))
         .map(answer -> Buffer.buffer(answer.toArray()))
         .recover(problem -> {
           if (NodeBus.isDiscarded(problem)) {

@@ -1,6 +1,7 @@
 package io.fencewire.api.json;
 
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.NodePresence;
 import io.fencewire.api.Presence;
@@ -14,6 +15,8 @@ import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,4 +56,9 @@ public interface JsonPort extends NetworkPort {
 
   /** Why no witness answers. */
   String problem(Presence presence);
+
+  JsonObject toJson(DeviceQuery query);
+
+  /** Sends a query to the node's device service. */
+  Future<JsonObject> askDeviceService(JsonObject query);
 }

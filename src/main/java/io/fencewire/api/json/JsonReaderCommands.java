@@ -146,7 +146,7 @@ final class JsonReaderCommands {
     }
   }
 
-  private static Future<JsonObject> list(JsonCommandParser request, ReaderAdmin reader) {
+  private Future<JsonObject> list(JsonCommandParser request, ReaderAdmin reader) {
     int most = (int) request.number("most", 1, PAGE_MAX, PAGE);
     MessageId after = request.has("after") ? request.text("after", MessageId::parse) : null;
     request.end();
@@ -154,7 +154,7 @@ final class JsonReaderCommands {
   }
 
   /** By id, so that the next page follows also if its {@code after} is discarded meanwhile. */
-  private static JsonObject page(List<DeadLetter> all, @Nullable MessageId after, int most) {
+  private JsonObject page(List<DeadLetter> all, @Nullable MessageId after, int most) {
     List<DeadLetter> rest = all.stream()
         .filter(letter -> after == null || BY_ID.compare(letter.id(), after) > 0)
         .sorted(Comparator.comparing(DeadLetter::id, BY_ID))
@@ -167,7 +167,8 @@ final class JsonReaderCommands {
           .put("cause", letter.cause())
           .put("attempts", letter.attempts())
           .put("isRetrying", letter.isRetrying());
-      if (!size.add(json)) {
+      String author = network.membership().status(letter.id().log().author()).name();
+      if (!size.add(author.isEmpty() ? json : json.put("authorName", author))) {
         break;
       }
       page.add(json);

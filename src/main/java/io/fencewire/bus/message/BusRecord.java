@@ -24,5 +24,6 @@ public sealed interface BusRecord
         FileMessage,
         HubDrainMessage,
         MemberMessage,
+        DeviceMessage,
         TokenMessage,
         Undecodable {}

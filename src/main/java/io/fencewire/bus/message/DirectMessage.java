@@ -3,11 +3,13 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.ServerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.protocol.wire.WireMessage;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,29 @@ public sealed interface DirectMessage extends BusRecord {
    * A peer asks the handler of a topic; answered with {@link Handled}, or with a failure.
    *
    * @param call the same when the peer tries again
+   * @param server the one that has the connection; null if the request has come on none
+   * @param remainingMillis for a JSON consumer, what is left until the deadline; 0 if there is none
    */
-  record Asked(PeerId peer, String topic, long call, Bytes body) implements DirectMessage {}
+  record Asked(
+      PeerId peer,
+      String topic,
+      long call,
+      Bytes body,
+      @Nullable ServerId server,
+      long remainingMillis)
+      implements DirectMessage {
+    /** One that has not come from a server. */
+    public Asked(PeerId peer, String topic, long call, Bytes body) {
+      this(peer, topic, call, body, null, 0);
+    }
+
+    /** The same for a JSON consumer, which has this long. Null means that it has no deadline. */
+    public Asked within(@Nullable Duration remaining) {
+      return remaining == null
+          ? this
+          : new Asked(peer, topic, call, body, server, Math.max(1, remaining.toMillis()));
+    }
+  }
 
   /** The handler's answer. */
   record Handled(Bytes body) implements DirectMessage {

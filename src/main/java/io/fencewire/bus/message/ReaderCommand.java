@@ -32,6 +32,13 @@ public sealed interface ReaderCommand {
   /** The reply is {@code LetterList}. */
   record ListLetters() implements Operation {}
 
+  /**
+   * Asks how far the reader is with one message. The reply is {@code MessageProgress}.
+   *
+   * @param batch the number of its batch; 0 if the node does not store it
+   */
+  record Trace(MessageId id, long batch) implements Operation {}
+
   /** Marks one dead letter, or with null all, for a retry. Counts them. */
   record Retry(@Nullable MessageId id) implements Operation {}
 

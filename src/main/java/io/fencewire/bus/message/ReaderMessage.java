@@ -200,6 +200,31 @@ public sealed interface ReaderMessage extends BusRecord {
   /** The numbers of some messages. */
   record MessageList(List<LogRange> messages) implements ReaderMessage {}
 
+  /**
+   * How far a reader is with one message.
+   *
+   * @param next the first message of its log that the reader has not passed; 0 if it has passed none
+   * @param cause of a dead letter
+   */
+  record MessageProgress(Stage stage, long next, int attempts, String cause)
+      implements ReaderMessage {
+    /** What the reader's state shows. */
+    public enum Stage {
+      /** It has not finished the message. */
+      WAITING,
+      /** It has finished the message, and has no other record of it. */
+      PASSED,
+      /** It keeps the message as a dead letter. */
+      DEAD_LETTER,
+      /** An operator has discarded its dead letter since the last seek. */
+      DISCARDED,
+      /** It has reported a gap, and the message has not come since. */
+      GAP,
+      /** It began, or a seek has moved it, after the message. */
+      BEFORE_START
+    }
+  }
+
   /** Some dead letters. */
   record LetterList(List<Letter> letters) implements ReaderMessage {}
 

@@ -2,6 +2,7 @@ package io.fencewire.bus.message;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface StoreMessage extends BusRecord {
   /** To gossip: lists the topics after this name. Answered with {@link TopicPage}. */
   record ListTopics(String after, int most) implements StoreMessage {}
+
+  /** Asks gossip whether a validator has refused one message of a stored batch. Answered with {@link Refused}. */
+  record AskRefused(Batch batch, int index) implements StoreMessage {}
+
+  /** If so, no reader or group gets it. */
+  record Refused(boolean isRefused) implements StoreMessage {}
 
   /** Asks gossip what waits. The reply is a {@link WaitList}. */
   record ListWaits() implements StoreMessage {}

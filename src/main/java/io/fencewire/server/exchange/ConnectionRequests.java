@@ -76,7 +76,8 @@ public final class ConnectionRequests {
     }
   }
 
-  private record Waiting(Ask ask, Consumer<Answer> asker) {
+  /** {@code sleptNanos} is how long the machine had slept when it was asked. */
+  private record Waiting(Ask ask, long sleptNanos, Consumer<Answer> asker) {
     private int size() {
       return ask.body().size();
     }
@@ -110,6 +111,11 @@ public final class ConnectionRequests {
    * @param asker is told of its end, once
    */
   public boolean ask(Ask ask, Consumer<Answer> asker) {
+    return ask(ask, 0, asker);
+  }
+
+  /** The same on a machine that has slept so long until now. */
+  public boolean ask(Ask ask, long sleptNanos, Consumer<Answer> asker) {
     if (isPeerDraining && !TopicMessage.isInternal(ask.topic())) {
       asker.accept(handedBack());
       return true;
@@ -117,7 +123,7 @@ public final class ConnectionRequests {
     if (!limiter.tryAcquire(ask.peer(), ask.topic())) {
       return false;
     }
-    line.add(ask.topic(), new Waiting(ask, answer -> {
+    line.add(ask.topic(), new Waiting(ask, sleptNanos, answer -> {
       limiter.release(ask.peer(), ask.topic());
       asker.accept(answer);
     }));
@@ -170,6 +176,16 @@ public final class ConnectionRequests {
   public boolean awaitsReply() {
     return asked.values().stream()
         .anyMatch(one -> !one.what.ask.topic().equals(PresenceQuery.TOPIC));
+  }
+
+  /** How long the caller of a request that has left still waits; 0 if it is over. The machine's sleep counts. */
+  public long remainingNanos(long call, long now, long sleptNanos) {
+    return asked.values().stream()
+        .map(Asked::what)
+        .filter(one -> one.ask.call() == call && !TopicMessage.isInternal(one.ask.topic()))
+        .mapToLong(one -> one.ask.deadline() - now - (sleptNanos - one.sleptNanos))
+        .min()
+        .orElse(0);
   }
 
   /** Whether the peer has been asked this, and has not answered. */

@@ -6,6 +6,7 @@ import io.fencewire.protocol.wire.PresenceReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,9 @@ public final class PresenceLedger {
   /** A node that reconnects within this time stays online. */
   private static final long OFFLINE_DELAY_MILLIS = 5_000;
 
+  /** The row of a removed node stays this long after it has left, so that the watchers learn of that. */
+  private static final long REMOVED_MILLIS = 60_000;
+
   private record Row(PeerId node, boolean isOnline, boolean isWitness, long since, long version) {}
 
   private final Map<PeerId, Row> online = new LinkedHashMap<>();
@@ -25,6 +29,9 @@ public final class PresenceLedger {
   private final Map<PeerId, Long> missingSince = new HashMap<>();
   private long epoch;
   private long version;
+  private final Set<PeerId> removed = new LinkedHashSet<>();
+  // The highest version among the rows that were dropped in this epoch.
+  private long droppedVersion;
 
   /** The epoch is random. */
   public PresenceLedger(long epoch) {
@@ -55,6 +62,34 @@ public final class PresenceLedger {
     }
   }
 
+  /** Adds a node that left before this witness started, unless it is known or there is no space. */
+  public void addOffline(PeerId node, long since) {
+    if (!online.containsKey(node)
+        && !offline.containsKey(node)
+        && byVersion.size() < PresenceReport.NODES_MAX) {
+      put(new Row(node, false, false, since, ++version));
+    }
+  }
+
+  /** The policy has changed, and says which nodes the owner has removed. */
+  public void markRemoved(Predicate<PeerId> isRemoved) {
+    removed.clear();
+    byVersion.values().stream().map(Row::node).filter(isRemoved).forEach(removed::add);
+  }
+
+  /** Drops those of them that have long been offline. */
+  public void dropRemoved(long now) {
+    removed.removeIf(node -> {
+      Row row = offline.get(node);
+      boolean isDue = row != null && now - row.since >= REMOVED_MILLIS;
+      if (row != null && isDue) {
+        droppedVersion = Math.max(droppedVersion, row.version);
+        remove(node);
+      }
+      return isDue;
+    });
+  }
+
   private void put(Row row) {
     remove(row.node);
     (row.isOnline ? online : offline).put(row.node, row);
@@ -83,6 +118,10 @@ public final class PresenceLedger {
 
   /** The next page for a watcher. */
   public PresenceReport answer(PresenceQuery query, long now) {
+    if (query.epoch() == epoch && query.version() < droppedVersion) {
+      epoch++; // this watcher may not have heard that a dropped node has left
+      droppedVersion = 0;
+    }
     List<PresenceReport.Entry> entries = new ArrayList<>();
     for (Row row :
         byVersion.tailMap(query.epoch() == epoch ? query.version() : 0, false).values()) {

@@ -1,21 +1,22 @@
 package io.fencewire.service.presence;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.message.DeviceMessage.AskFormerPeers;
+import io.fencewire.bus.message.DeviceMessage.FormerPeers;
 import io.fencewire.common.BoundedMap;
-import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
-import io.fencewire.policy.Policy;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.PresenceQuery;
+import io.fencewire.protocol.wire.PresenceReport;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -23,31 +24,29 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Feeds a {@link PresenceLedger} with the node's connections, and answers watchers from it. */
+/** Feeds a {@link PresenceLedger} from a {@link PeerRecorder}, and answers watchers from it. */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
-public final class WitnessVerticle extends VerticleBase {
+public final class WitnessVerticle extends VerticleBase implements PeerRecorder.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(WitnessVerticle.class);
   private static final long TICK_MILLIS = 500;
 
-  /** The bus can lose events, so it also reads the connections this often. */
-  private static final long REFRESH_MILLIS = 5_000;
+  /** After a start, the list knows which former peers are gone: at once those that had left, and by then the others. */
+  private static final long FORMER_PEERS_MILLIS = 130_000;
 
-  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(1);
-  private static final int PEERS_PER_MILLI = 2;
+  private static final long LIST_TIMEOUT_MILLIS = 30_000;
   private static final int HELD_MAX = 4_096;
   private static final int WITNESSES_MAX = 4_096;
 
@@ -60,18 +59,26 @@ public final class WitnessVerticle extends VerticleBase {
   // For each dialled connection: in how many refreshes it was; 0 once its peer knows of this
   // witness.
   private Map<ConnectionToken, Integer> greetings = new HashMap<>();
-  // For each connected peer: whether it runs a command of the owner.
-  private Map<PeerId, Future<Boolean>> owners = Map.of();
+  private final PeerRecorder recorder;
+  // The invitation keys of the nodes in the ledger, by which a removal is noticed.
+  private final Map<PeerId, Optional<PeerId>> issuers =
+      new BoundedMap<>(PresenceReport.NODES_MAX, true);
+  private @Nullable Set<PeerId> connected;
+  private @Nullable Throwable failure;
+  private Authorizer checkedUnder = Authorizer.OPEN;
   private PeerNetwork network;
   private NodeBus bus;
   private PresenceLedger ledger;
-  private Future<?> refresh;
   private Future<?> registration;
-  private long refreshAt;
-  private long refreshedAt;
 
   /** The witness of the node with this name and identity. */
   public WitnessVerticle(String node, PeerId self) {
+    this(node, self, new PeerRecorder(node));
+  }
+
+  /** The same beside a device list, which has the same recorder. */
+  public WitnessVerticle(String node, PeerId self, PeerRecorder recorder) {
+    this.recorder = recorder;
     this.node = node;
     this.self = self;
   }
@@ -81,12 +88,14 @@ public final class WitnessVerticle extends VerticleBase {
     network = PeerNetwork.of(vertx, node);
     bus = new NodeBus(vertx, node);
     ledger = new PresenceLedger(RuntimeEnvironment.of(vertx).random().nextLong());
-    network.onEvent(event -> refreshAt = now());
+
     // Presets make every hub and gateway a witness, and the roles decide whether presence is used.
     registration = register()
         .onFailure(problem -> LOG.info(
             "{}: presence.witness answers no other node yet: {}", node, problem.getMessage()));
-    refresh = refresh();
+    recorder.add(vertx, this);
+    addFormerPeers();
+    vertx.setTimer(FORMER_PEERS_MILLIS, timer -> addFormerPeers());
     vertx.setPeriodic(TICK_MILLIS, timer -> tick());
     return bus.listenInJson(bus.addresses().presence(), this::answerOwnNode).completion();
   }
@@ -132,17 +141,51 @@ public final class WitnessVerticle extends VerticleBase {
     JobRegistry jobs = JobRegistry.find(vertx, node);
     if (jobs != null && jobs.isClosing()) { // its drain waits for the held queries
       failAll("the witness is closing");
-    } else if (refresh.isComplete()) {
-      // It lists all connections. So with many, more events share one listing.
-      if (now() >= refreshedAt + owners.size() / PEERS_PER_MILLI
-          && (refresh.failed() || now() >= refreshAt || ledger.hasMissingNodes())) {
-        refresh = refresh();
+    } else if (failure != null) {
+      failAll("the witness can't list its peers: " + failure.getMessage());
+    } else if (connected != null) {
+      if (ledger.hasMissingNodes()) {
+        ledger.update(connected, witnesses::contains, now());
       }
-      refresh
-          .onSuccess(done -> answerDue())
-          .onFailure(
-              problem -> failAll("the witness can't list its peers: " + problem.getMessage()));
+      dropRemoved();
+      answerDue();
     }
+  }
+
+  /** A hub's device list outlasts a restart. A node that keeps none has no handler. */
+  private void addFormerPeers() {
+    bus.askNear(
+            bus.addresses().deviceList(),
+            new AskFormerPeers(),
+            LIST_TIMEOUT_MILLIS,
+            FormerPeers.class)
+        .onComplete(
+            former -> former.ages().forEach((peer, age) -> ledger.addOffline(peer, now() - age)),
+            problem -> {
+              if (!NodeBus.isAbsence(problem)) {
+                LOG.debug(
+                    "{}: the device list did not answer, and is asked again: {}",
+                    node,
+                    problem.toString());
+                vertx.setTimer(LIST_TIMEOUT_MILLIS, timer -> addFormerPeers());
+              }
+            });
+  }
+
+  private void dropRemoved() {
+    PolicyState policy = bus.policy();
+    if (policy != null && !policy.current().equals(checkedUnder)) {
+      checkedUnder = policy.current();
+      ledger.markRemoved(peer -> checkedUnder
+              .member(
+                  peer,
+                  issuers
+                      .getOrDefault(peer, Optional.empty())
+                      .orElseGet(() -> policy.issuerOf(peer)))
+              .state()
+          == MemberState.REMOVED);
+    }
+    ledger.dropRemoved(now());
   }
 
   @Override
@@ -169,54 +212,31 @@ public final class WitnessVerticle extends VerticleBase {
     }
   }
 
-  private Future<?> refresh() {
-    refreshedAt = now();
-    refreshAt = now() + REFRESH_MILLIS;
+  @Override
+  public void listed(List<PeerRecorder.RecordedPeer> peers) {
     if (registration.failed()) { // a new policy may permit it
       registration = register();
     }
-    return network.peers().compose(peers -> {
-      List<PeerConnection> direct = peers.stream()
-          .filter(peer -> peer.state() == ConnectionState.LIVE)
-          .map(PeerStatus::connection)
-          .filter(connection -> !connection.isRelayed())
-          .toList();
-      Map<PeerId, Future<Boolean>> before = owners;
-      owners = new LinkedHashMap<>();
-      direct.forEach(connection -> owners.computeIfAbsent(
-          connection.peer(),
-          peer -> Objects.requireNonNullElseGet(before.get(peer), () -> isOwner(peer))));
-      if (bus.policy() != null) {
-        greet(direct);
-      }
-      return Future.join(List.copyOf(owners.values())).transform(asked -> {
-        // Such a peer has just left, or its JVM hangs. The next refresh asks again.
-        owners.values().removeIf(Future::failed);
-        Set<PeerId> connected = new LinkedHashSet<>(List.of(self));
-        owners.forEach((peer, isOwner) -> {
-          if (!isOwner.result()) {
-            connected.add(peer);
-          }
-        });
-        ledger.update(connected, witnesses::contains, now());
-        return Future.succeededFuture();
-      });
+    List<PeerRecorder.RecordedPeer> direct =
+        peers.stream().filter(peer -> !peer.connection().isRelayed()).toList();
+    if (bus.policy() != null) {
+      greet(direct.stream().map(PeerRecorder.RecordedPeer::connection).toList());
+    }
+    Set<PeerId> present = new LinkedHashSet<>(List.of(self));
+    // Each command of the owner runs a node with a new identity, which would stay listed as
+    // offline.
+    direct.stream().filter(peer -> !peer.isOwner()).forEach(peer -> {
+      present.add(peer.connection().peer());
+      issuers.put(peer.connection().peer(), Optional.ofNullable(peer.issuer()));
     });
+    connected = present;
+    failure = null;
+    ledger.update(present, witnesses::contains, now());
   }
 
-  /**
-   * Each command of the owner runs a node with a new identity, which would stay listed as offline. If another JVM holds the
-   * connection, its server knows the certificate.
-   */
-  private Future<Boolean> isOwner(PeerId peer) {
-    PolicyState policy = bus.policy();
-    if (policy == null || !bus.isClustered()) {
-      return Future.succeededFuture(policy != null && policy.isOwner(peer));
-    }
-    return network
-        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), ISSUER_TIMEOUT)
-        .map(key -> key.length() > 0
-            && policy.current().member(peer, PeerId.of(key.getBytes())).equals(Policy.OWNER));
+  @Override
+  public void failed(Throwable problem) {
+    failure = problem;
   }
 
   /** Tells dialled peers of this witness, with a backoff. So watchers find it through them. */
@@ -252,8 +272,9 @@ public final class WitnessVerticle extends VerticleBase {
     PolicyState policy = bus.policy();
     if (policy != null
         && policy.handlerDenial(peer, PresenceQuery.TOPIC) == null
-        && witnesses.add(peer)) {
-      refreshAt = now();
+        && witnesses.add(peer)
+        && connected != null) {
+      ledger.update(connected, witnesses::contains, now());
     }
   }
 }

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,6 +82,15 @@ final class CircuitRouter {
         return Future.failedFuture(problem);
       }
     });
+  }
+
+  /** The hubs that each of this node's gateways has last listed. */
+  Map<PeerId, List<PeerId>> hubsOfGateways() {
+    Map<PeerId, List<PeerId>> all = new LinkedHashMap<>();
+    hubsOfGateways.forEach((gateway, hubs) -> all.put(
+        gateway,
+        hubs.routes().stream().map(PeerRoute::relay).filter(Objects::nonNull).toList()));
+    return all;
   }
 
   private Future<Void> requireNeighbour(PeerId peer, Direction direction) {

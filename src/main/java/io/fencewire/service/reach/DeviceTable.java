@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** A hub's routing table: the devices that each connected gateway claims. */
 final class DeviceTable {
@@ -15,6 +16,7 @@ final class DeviceTable {
   private final Map<PeerId, Set<PeerId>> byGateway = new HashMap<>();
   private final Map<PeerId, List<PeerId>> byDevice = new HashMap<>();
   private int size;
+  private long version;
 
   /** Replaces a gateway's devices. Returns false, and changes nothing, if the table is full. */
   boolean put(PeerId gateway, Set<PeerId> devices) {
@@ -23,6 +25,7 @@ final class DeviceTable {
     }
     remove(gateway);
     byGateway.put(gateway, devices);
+    version++;
     size += devices.size();
     devices.forEach(
         device -> byDevice.computeIfAbsent(device, none -> new ArrayList<>(1)).add(gateway));
@@ -36,6 +39,20 @@ final class DeviceTable {
       size--;
     }
     byGateway.remove(gateway);
+    version++;
+  }
+
+  /** Grows with each change; 0 before the first. */
+  long version() {
+    return version;
+  }
+
+  /** The devices of each gateway. */
+  Map<PeerId, List<PeerId>> all() {
+    Map<PeerId, List<PeerId>> all = new TreeMap<>();
+    byGateway.forEach(
+        (gateway, devices) -> all.put(gateway, devices.stream().sorted().toList()));
+    return all;
   }
 
   boolean isGateway(PeerId peer) {

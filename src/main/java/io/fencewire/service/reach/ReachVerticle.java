@@ -9,6 +9,8 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DeviceMessage.AskGatewayRoutes;
+import io.fencewire.bus.message.DeviceMessage.GatewayRoutes;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
@@ -292,6 +294,14 @@ public final class ReachVerticle extends VerticleBase {
               problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
     } else if (message.body() instanceof DirectMessage.AskGateways ask) {
       NodeBus.answer(message, new DirectMessage.PeerList(devices.gatewaysOf(ask.device())));
+    } else if (message.body() instanceof AskGatewayRoutes ask) {
+      NodeBus.answer(
+          message,
+          new GatewayRoutes(
+              bus.jvm(),
+              devices.version(),
+              ask.knownVersion() == devices.version() ? Map.of() : devices.all(),
+              router.hubsOfGateways()));
     } else if (message.body() instanceof DirectMessage.AskEdges) {
       NodeBus.answer(message, new DirectMessage.PeerList(lookups.edges()));
     } else if (message.body() instanceof DirectMessage.Asked asked) {

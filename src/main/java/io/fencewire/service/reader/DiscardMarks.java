@@ -42,6 +42,14 @@ final class DiscardMarks {
     }
   }
 
+  /** Whether a message is marked, so that a trace does not call it handled. */
+  static boolean has(DeadLetterQueue queue, MessageId id, long generation) {
+    long origin = origin(id, generation);
+    return queue.some(Set.of(), true).removed().stream()
+        .anyMatch(keys ->
+            keys.origin() == origin && keys.from() <= id.number() && id.number() <= keys.to());
+  }
+
   private static long origin(MessageId id, long generation) {
     ByteBuffer parts =
         ByteBuffer.wrap(new ByteWriter(48).log(id.log()).u64(generation).toArray());

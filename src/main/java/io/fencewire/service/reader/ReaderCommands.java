@@ -230,11 +230,14 @@ final class ReaderCommands {
     if (operation instanceof ListLetters) {
       return Future.succeededFuture(new LetterList(store.withLetters(DeadLetterQueue::valid)));
     }
+    if (operation instanceof ReaderCommand.Trace trace) {
+      return Future.succeededFuture(store.trace(trace.id(), trace.batch()));
+    }
     if (operation instanceof Retry retry) {
       return publish(store, store.withLetters(letters -> letters.retry(retry.id())));
     }
     if (operation instanceof Discard discard) {
-      return publish(store, store.discard(discard.id(), readers.hasStandbys(store)));
+      return publish(store, store.discard(discard.id()));
     }
     // The clocks order two seeks that don't know of each other, so a silent hub could undo this
     // one.

@@ -8,6 +8,8 @@ import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.OffsetArchive;
 import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.MessageProgress;
+import io.fencewire.bus.message.ReaderMessage.MessageProgress.Stage;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
@@ -426,6 +428,27 @@ final class ReaderState {
         .filter(gap -> gap.reason() == Gap.Reason.LOST)
         .forEach(gap -> passed.remove(gap.log(), gap.from(), gap.to()));
     return passed.list(LogRange::new);
+  }
+
+  /** What the offsets and the gaps show of a message of this batch; 0 if the batch is not known. */
+  MessageProgress progressOf(MessageId id, long batch) {
+    Position offset = offset(id.log());
+    Position start = starts.get(id.log());
+    Stage stage;
+    if (start != null
+        && (start.message() == 0 ? batch < start.batch() : id.number() < start.message())) {
+      stage = Stage.BEFORE_START;
+    } else if (skipped.wasMissing(id.log(), id.number())
+        && (batch == 0 || !recovered.has(id.log(), batch))) {
+      stage = Stage.GAP;
+    } else {
+      stage =
+          (offset != null && id.number() < offset.message()) || finished.has(id.log(), id.number())
+              ? Stage.PASSED
+              : Stage.WAITING;
+    }
+    Position next = offsetOrStart(id.log());
+    return new MessageProgress(stage, next == null ? 0 : next.message(), 0, "");
   }
 
   /** Where it continues in a log; null at its beginning. */

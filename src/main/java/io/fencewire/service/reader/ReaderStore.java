@@ -8,6 +8,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.AddLate;
 import io.fencewire.bus.message.ReaderCommand.AddLetter;
+import io.fencewire.bus.message.ReaderMessage.MessageProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
@@ -581,16 +582,30 @@ final class ReaderStore {
     return plan;
   }
 
-  /** Removes one dead letter, or with null all, and counts them. See {@link DiscardMarks} for a shared reader. */
-  synchronized int discard(@Nullable MessageId id, boolean isShared) {
-    if (isShared) {
-      DiscardMarks.add(
-          letters,
-          letters.valid().stream()
-              .filter(one -> id == null || one.id().equals(id))
-              .toList(),
-          state.generation());
+  /** How far the reader is with a message of this batch; 0 if the batch is not known. */
+  synchronized MessageProgress trace(MessageId id, long batch) {
+    Letter letter =
+        letters.valid().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
+    if (letter != null) {
+      return new MessageProgress(
+          MessageProgress.Stage.DEAD_LETTER,
+          0,
+          letter.status().attempts(),
+          letter.status().cause());
     }
+    return DiscardMarks.has(letters, id, state.generation())
+        ? new MessageProgress(MessageProgress.Stage.DISCARDED, 0, 0, "")
+        : state.progressOf(id, batch);
+  }
+
+  /** Removes one dead letter, or with null all, and counts them. It leaves {@link DiscardMarks}. */
+  synchronized int discard(@Nullable MessageId id) {
+    DiscardMarks.add(
+        letters,
+        letters.valid().stream()
+            .filter(one -> id == null || one.id().equals(id))
+            .toList(),
+        state.generation());
     return letters.discard(id);
   }
 

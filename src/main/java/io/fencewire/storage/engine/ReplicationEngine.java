@@ -126,6 +126,8 @@ public final class ReplicationEngine {
    */
   private boolean needsReplicas;
 
+  private Consumer<Batch> batchListener = batch -> {};
+
   /**
    * An empty store without a directory.
    *
@@ -212,6 +214,7 @@ public final class ReplicationEngine {
 
     @Override
     public void added(LogIndex log, Batch batch) {
+      batchListener.accept(batch);
       pulls.gained(log, batch.number());
       if (batch.number() < log.highest()) {
         notifier.changed(log);
@@ -290,6 +293,11 @@ public final class ReplicationEngine {
   public void openBacklogs(JournalOptions options, List<byte[]> parts) {
     backlogs.open(context, copies, options, parts);
     backlogs.onNeeded(hubs::lost);
+  }
+
+  /** Sets what is called with each verified batch that is new in the store. */
+  public void onAdded(Consumer<Batch> listener) {
+    batchListener = listener;
   }
 
   /** Whether a node is a member, or in the configuration. */

@@ -65,6 +65,12 @@ public enum FileKind {
       "fwdeltas",
       Layout.RECORDS,
       "the node starts from an older state, so it asks again or repeats more"),
+  /** A hub's device list. */
+  DEVICES(
+      "devices\\.state",
+      "fwdevice",
+      Layout.RECORDS,
+      "devices that only this hub has seen are missing from its list until they connect again"),
   /** A reader's offsets. */
   OFFSETS(
       "[0-9a-f]{32}\\.reader",

@@ -1,0 +1,36 @@
+package io.fencewire.service.devices;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects each author's latest batch for the device list. It is on the path of every message, so it does no more. Thread-safe. */
+public final class AuthorCollector {
+  private final LongSupplier nanoTime;
+  private Map<PeerId, Sighting> latest = new LinkedHashMap<>();
+
+  /** A batch, and when it was published on the monotonic clock. */
+  record Sighting(@Nullable PeerId issuer, String topic, long publishedMillis) {}
+
+  public AuthorCollector(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /** The store has a new batch, whose signature is verified. A late upload counts for the time of its publish. */
+  public synchronized void added(Batch batch) {
+    latest.merge(
+        batch.log().author(),
+        new Sighting(batch.issuer(), batch.topic(), nanoTime.getAsLong() / 1_000_000 - batch.age()),
+        (known, next) -> next.publishedMillis >= known.publishedMillis ? next : known);
+  }
+
+  /** Those since the last call. */
+  synchronized Map<PeerId, Sighting> take() {
+    Map<PeerId, Sighting> taken = latest;
+    latest = new LinkedHashMap<>();
+    return taken;
+  }
+}

@@ -1,0 +1,151 @@
+package io.fencewire.service.devices;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DeviceMessage.AskFormerPeers;
+import io.fencewire.bus.message.DeviceMessage.FormerPeers;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.devices.HubStanding.Phase;
+import io.fencewire.service.presence.PeerRecorder;
+import io.fencewire.storage.journal.DiskJournal;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a node that deals with the device list. A hub keeps the list here. Any other node reports to a hub, and passes its queries on. */
+@SuppressWarnings("NullAway.Init") // some fields are set when it starts
+public final class DeviceVerticle extends VerticleBase {
+  private static final long QUERY_MILLIS = 20_000;
+
+  private final DeviceSettings settings;
+  private final PeerRecorder recorder;
+  private final AuthorCollector authors;
+  private NodeBus bus;
+  private HubFinder hubs;
+  private @Nullable DeviceListService list;
+  private @Nullable DeviceQueryServer queries;
+  private Runnable removeHealthCheck = () -> {};
+
+  /** The recorder and the collector are used only on a hub. */
+  public DeviceVerticle(DeviceSettings settings, PeerRecorder recorder, AuthorCollector authors) {
+    this.settings = settings;
+    this.recorder = recorder;
+    this.authors = authors;
+  }
+
+  @Override
+  public Future<?> start() {
+    bus = new NodeBus(vertx, settings.node());
+    hubs = new HubFinder(vertx, PeerNetwork.of(vertx, settings.node()), bus);
+    if (settings.isEdge() || bus.policy() != null) {
+      new StatusReporter(
+              vertx, hubs, settings.isLasting(), () -> settings.isEdge() || usesOtherHubs())
+          .start();
+    }
+    DiskJournal journal = settings.journal();
+    return (journal == null ? Future.succeededFuture() : startList(journal))
+        .compose(started ->
+            bus.listenInJson(bus.addresses().devices(), this::answerApplication).completion());
+  }
+
+  private Future<?> startList(DiskJournal journal) {
+    DeviceListService service =
+        new DeviceListService(vertx, settings, journal, hubs, recorder, authors);
+    DeviceQueryServer server = new DeviceQueryServer(vertx, hubs, recorder, service, journal);
+    return service.start().compose(loaded -> {
+      list = service;
+      queries = server;
+      AtomicReference<String> finding = new AtomicReference<>("");
+      vertx.setPeriodic(
+          1_000,
+          timer -> finding.set(
+              service.sync().standings().stream().anyMatch(hub -> hub.phase() == Phase.COPYING)
+                  ? "this hub is still copying the device list of another"
+                  : ""));
+      removeHealthCheck = bus.health()
+          .add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(finding.get()));
+      return Future.all(
+          hubs.network()
+              .handle(
+                  DeviceCodec.TOPIC, request -> server.answer(request.from(), "", request.body())),
+          bus.listen(bus.addresses().deviceList(bus.jvm()), message -> answerPart(server, message))
+              .completion(),
+          bus.listen(bus.addresses().deviceList(), message -> answerPart(server, message))
+              .completion());
+    });
+  }
+
+  @Override
+  public Future<?> stop() {
+    removeHealthCheck.run();
+    return list == null ? Future.succeededFuture() : list.stop();
+  }
+
+  /** Whether the network has hubs with a role, and this node is none of them. */
+  private boolean usesOtherHubs() {
+    PolicyState state = bus.policy();
+    return state != null
+        && !state.hubs().roles().contains(state.status().role())
+        && !hubs.hubsOfPolicy().isEmpty();
+  }
+
+  private void answerPart(DeviceQueryServer server, Message<BusRecord> message) {
+    if (message.body() instanceof RoleQuestion.AskStats
+        && usesOtherHubs()) { // its list has only its neighbours, and must raise no alert
+      message.reply(new ReplyException(ReplyFailure.NO_HANDLERS, "this node is no hub"));
+      return;
+    }
+    Future<? extends BusRecord> reply;
+    if (message.body() instanceof Asked asked) {
+      // Its topic is the JVM that asks.
+      reply = server
+          .answer(asked.peer(), asked.topic(), Buffer.buffer(asked.body().unwrap()))
+          .map(body -> new Handled(Bytes.wrap(body.getBytes())));
+    } else {
+      reply = message.body() instanceof AskFormerPeers
+          ? server.formerPeers().map(FormerPeers::new)
+          : server.stats();
+    }
+    reply.onComplete(
+        answer -> NodeBus.answer(message, answer),
+        problem -> NodeBus.fail(message, NodeBus.BUSY, String.valueOf(problem.getMessage())));
+  }
+
+  private void answerApplication(Message<Object> message) {
+    DeviceQueryServer own = queries;
+    bus.call(() -> {
+          JsonObject query = (JsonObject) message.body();
+          return own != null && !usesOtherHubs() ? own.execute(query) : askHub(query);
+        })
+        .otherwise(DeviceQueryServer::error)
+        .onSuccess(message::reply);
+  }
+
+  private Future<JsonObject> askHub(JsonObject query) {
+    if (!Set.of("devices", "locate").contains(query.getString("do"))) {
+      return Future.failedFuture(
+          "node '" + settings.node() + "' is no hub; ask the admin port of a hub");
+    }
+    Buffer request =
+        Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(query.toBuffer());
+    return hubs.ask(request, Duration.ofMillis(query.getLong("millis", QUERY_MILLIS)))
+        .map(reply -> reply
+            .orElseThrow(() -> new IllegalStateException(
+                "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
+            .toJsonObject());
+  }
+}

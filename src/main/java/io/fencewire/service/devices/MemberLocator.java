@@ -1,0 +1,130 @@
+package io.fencewire.service.devices;
+
+import io.fencewire.bus.FutureLoops;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEntry;
+import io.fencewire.policy.Right;
+import io.fencewire.service.devices.DeviceVerdict.Cause;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the nodes of a member to which a hub has a route, for a request by name. To be used on one context. */
+final class MemberLocator {
+  /** How long a hub waits for the others before it says that nobody has a route. */
+  private static final long REFRESH_MILLIS = 1_000;
+
+  private static final int NODES_MAX = 3;
+
+  private final Vertx vertx;
+  private final DeviceListService list;
+  private final Function<DeviceJudge, DeviceFormatter> formatters;
+
+  MemberLocator(
+      Vertx vertx, DeviceListService list, Function<DeviceJudge, DeviceFormatter> formatters) {
+    this.vertx = vertx;
+    this.list = list;
+    this.formatters = formatters;
+  }
+
+  /**
+   * The reply has {@code nodes}, and {@code hasRoute} if those have one. Otherwise they may have one that this hub can't see.
+   * Without nodes, {@code why} says what has become of the member.
+   */
+  Future<JsonObject> locate(String member, String topic) {
+    JsonObject known = find(member, topic, true);
+    if (known.getBoolean("hasRoute", false) && known.getJsonArray("nodes").size() == 1) {
+      return Future.succeededFuture(known);
+    }
+    // It may have connected a moment ago, here or at another hub.
+    Future<?> refreshed = Future.all(list.refresh(), list.sync().pullNow());
+    return FutureLoops.awaitAtMost(vertx, refreshed, REFRESH_MILLIS)
+        .map(waited -> find(member, topic, refreshed.succeeded()));
+  }
+
+  private JsonObject find(String member, String topic, boolean isCurrent) {
+    DeviceJudge judge = list.judge();
+    Policy policy = judge.policy().policy();
+    List<PolicyEntry> entries = policy == null
+        ? List.of()
+        : policy.content().entries().stream()
+            .filter(entry -> entry.member().name().equals(member))
+            .toList();
+    if (entries.isEmpty()) {
+      return nowhere("the network has no member of that name");
+    }
+    List<DeviceVerdict> nodes = entries.stream()
+        .flatMap(entry -> entry.isInvitation()
+            ? list.registry().devicesOf(entry.key()).stream()
+            : Stream.of(entry.key()))
+        .distinct()
+        .map(list.registry()::row)
+        .filter(row -> !row.isEmpty())
+        .map(judge::judge)
+        .filter(one ->
+            one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
+        .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
+            .thenComparing(DeviceVerdict::isLasting)
+            .thenComparingLong(DeviceVerdict::seenAt)
+            .reversed())
+        .limit(NODES_MAX)
+        .toList();
+    if (nodes.isEmpty()) {
+      List<PeerId> announced = entries.stream()
+          .filter(entry -> !entry.isInvitation() && entry.member().isActive())
+          .map(PolicyEntry::key)
+          .filter(key -> list.routes().isAnnounced(key) || !isCurrent || !judge.knowsAllHubs())
+          .limit(NODES_MAX)
+          .toList();
+      return !announced.isEmpty()
+          ? found(announced, false)
+          : nowhere(
+                  entries.stream().anyMatch(entry -> entry.member().isActive())
+                      ? "no hub has seen it"
+                      : "the owner has suspended or removed it")
+              .put("isSure", isCurrent && judge.knowsAllHubs());
+    }
+    DeviceVerdict best = nodes.get(0);
+    String denial = judge.policy().denial(best.device(), best.issuer(), Right.HANDLE, topic);
+    if (denial != null) {
+      return JsonObject.of("error", denial, "isDenied", true);
+    }
+    // A command that uses a device's invitation does not compete with that device.
+    List<PeerId> routed = nodes.stream()
+        .filter(one -> one.hasRoute() && one.isLasting() == best.isLasting())
+        .map(DeviceVerdict::device)
+        .toList();
+    if (!routed.isEmpty()) {
+      return found(routed, true);
+    }
+    List<PeerId> possible = nodes.stream()
+        .filter(one -> !isCurrent
+            || !judge.knowsAllHubs()
+            || one.cause() == Cause.NO_ROUTE_KNOWN
+            || list.routes().isAnnounced(one.device()))
+        .map(DeviceVerdict::device)
+        .toList();
+    return possible.isEmpty()
+        ? nowhere("no hub has a route to it. " + formatters.apply(judge).summary(best))
+        : found(possible, false);
+  }
+
+  private static JsonObject found(List<PeerId> nodes, boolean hasRoute) {
+    return JsonObject.of(
+        "nodes",
+        new JsonArray(nodes.stream().map(PeerId::toString).toList()),
+        "hasRoute",
+        hasRoute);
+  }
+
+  private static JsonObject nowhere(String why) {
+    return found(List.of(), false).put("why", why).put("isSure", true);
+  }
+}

@@ -1,0 +1,46 @@
+package io.fencewire.service.devices;
+
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a device reports: after it has connected, daily, and when it has news, but at most once a minute. Times are milliseconds. */
+final class ReportSchedule {
+  static final long PAUSE_MILLIS = 60_000;
+  static final long DAY_MILLIS = 24 * 3_600_000L;
+  private static final long RETRY_MIN_MILLIS = 2_000;
+
+  private @Nullable DeviceReport confirmed;
+  private long confirmedAt;
+  private long notBefore = Long.MIN_VALUE;
+  private long retryMillis = RETRY_MIN_MILLIS;
+
+  /** The device has a new uplink, whose hub may know nothing of it. */
+  void connected() {
+    confirmed = null;
+  }
+
+  /** Whether a report could be due, so that it is worth collecting one. */
+  boolean mayReport(long now) {
+    return now >= notBefore;
+  }
+
+  boolean isDue(DeviceReport present, long now) {
+    return mayReport(now)
+        && (confirmed == null || present.isNewsAfter(confirmed) || now - confirmedAt >= DAY_MILLIS);
+  }
+
+  /** A hub has the report, or no hub keeps a list. */
+  void sent(DeviceReport report, long now) {
+    confirmed = report;
+    confirmedAt = now;
+    notBefore = now + PAUSE_MILLIS;
+    retryMillis = RETRY_MIN_MILLIS;
+  }
+
+  /** No hub was reached. Returns the backoff. */
+  long failed(long now) {
+    long backoff = retryMillis;
+    notBefore = now + backoff;
+    retryMillis = Math.min(PAUSE_MILLIS / 2, 2 * backoff);
+    return backoff;
+  }
+}

@@ -1,0 +1,241 @@
+package io.fencewire.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DeviceStatus;
+import io.fencewire.api.NodePresence;
+import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.api.Presence;
+import io.fencewire.api.RetentionFullException;
+import io.fencewire.peer.DeviceState;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The device list of two hubs with presets. */
+class DeviceListTest {
+  @AutoClose
+  private final PresetScenario net = new PresetScenario(true);
+
+  private final PresetHost first = net.hubs.get(0);
+  private final PresetHost second = net.hubs.get(1);
+  private final SimLan lan = new SimLan(net.fleet.net);
+
+  private List<DeviceStatus> rows(PresetHost hub, PresetHost device) {
+    return net.call(
+            hub,
+            application -> application.peers.devices(new DeviceQuery().setDevice(device.member)))
+        .result()
+        .devices();
+  }
+
+  private DeviceStatus row(PresetHost hub, PresetHost device) {
+    return rows(hub, device).get(0);
+  }
+
+  private void expect(long seconds, PresetHost hub, PresetHost device, DeviceState state) {
+    net.expectWithin(
+        seconds,
+        device + " is " + state + " at " + hub,
+        () -> rows(hub, device).stream().anyMatch(row -> row.state() == state));
+  }
+
+  private PresetOwner owner() {
+    return Objects.requireNonNull(net.fleet.owner);
+  }
+
+  @Test
+  void aWorkingDeviceHasItsNameRouteReportAndLastMessageAtEachHub() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.send(device, PresetTopic.ORDERS);
+    net.run(20);
+    for (PresetHost hub : net.hubs) {
+      DeviceStatus row = row(hub, device);
+      assertThat(row.identity()).contains(device.id());
+      assertThat(row.role()).isEqualTo("device");
+      assertThat(row.state()).isEqualTo(DeviceState.ONLINE);
+      assertThat(row.hub().orElseThrow()).isIn(first.id(), second.id());
+      assertThat(row.version()).contains("development");
+      assertThat(row.outboxPercent()).contains(0);
+      assertThat(row.sinceLastMessage().orElseThrow().toSeconds()).isBetween(19L, 22L);
+      assertThat(net.call(hub, application -> application.peers.devices(new DeviceQuery()))
+              .result()
+              .devices())
+          .extracting(DeviceStatus::name)
+          .containsExactlyInAnyOrder("office", "instance", device.member);
+    }
+  }
+
+  @Test
+  void aDeadDeviceKeepsItsRowAfterBothHubsRestartAndAfterEachIsReplaced() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    long diedAt = net.world.now();
+    device.kill(true);
+    expect(90, first, device, DeviceState.SILENT);
+    net.run(15);
+    net.hubs.forEach(hub -> hub.kill(true));
+    net.run(300);
+    net.hubs.forEach(PresetHost::start);
+    net.run(10);
+    List<PresetHost> hubs = new ArrayList<>(net.hubs);
+    for (int turn = 0; turn < 2; turn++) {
+      hubs.forEach(hub -> assertThat(row(hub, device).state()).isEqualTo(DeviceState.SILENT));
+      PresetHost old = hubs.remove(0);
+      old.kill(true);
+      old.retire();
+      Future<?> invited = owner().invite("new" + turn, PresetHost.Kind.HUB);
+      net.expectWithin(120, "the owner invites a hub", invited::isComplete);
+      hubs.add(net.layout.replace(old, "new" + turn));
+      hubs.get(1).start();
+      net.run(60);
+    }
+    for (PresetHost hub : hubs) {
+      DeviceStatus row = row(hub, device);
+      assertThat(row.state()).isEqualTo(DeviceState.SILENT);
+      assertThat(row.summary()).contains("stopped answering");
+      assertThat((net.world.now() - diedAt) / ReplicaNetwork.SECOND
+              - row.sinceLastSeen().orElseThrow().toSeconds())
+          .isBetween(-30L, 5L);
+    }
+  }
+
+  @Test
+  void aRestartedHubStillHasADeadDeviceInPresence() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    second.kill(true);
+    net.run(90);
+    device.stop(() -> {});
+    net.run(10);
+    net.restart(first);
+    Presence presence = net.call(
+            first, application -> Future.succeededFuture(application.peers.presence()))
+        .result();
+    net.expectWithin(
+        20,
+        "presence has it",
+        () -> presence.get(device.id()).state() == NodePresence.State.OFFLINE);
+    assertThat(row(first, device).summary()).contains("stopped in order");
+  }
+
+  @Test
+  void aRemovedDeviceLeavesTheListAndPresence() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    Presence presence = net.call(
+            first, application -> Future.succeededFuture(application.peers.presence()))
+        .result();
+    net.expectWithin(
+        20,
+        "presence has it",
+        () -> presence.get(device.id()).state() == NodePresence.State.ONLINE);
+    device.markRemoved();
+    Future<?> removed = owner().remove(device.member, false);
+    net.expectWithin(180, "the owner removes it", removed::succeeded);
+    net.run(5);
+    net.hubs.forEach(hub -> assertThat(rows(hub, device)).isEmpty());
+    assertThat(presence.nodes())
+        .extracting(NodePresence::node)
+        .doesNotContain(device.id())
+        .contains(net.office.id());
+  }
+
+  @Test
+  void aDeviceBehindAGatewayIsClaimedAndOnlyItsOwnSignsCountAsSeen() {
+    PresetHost gateway = net.add(PresetHost.Kind.GATEWAY, lan);
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, lan);
+    net.start();
+    net.run(900);
+    for (PresetHost hub : net.hubs) {
+      DeviceStatus row = row(hub, device);
+      assertThat(row.state()).isEqualTo(DeviceState.BEHIND_GATEWAY);
+      assertThat(row.via()).contains(gateway.id());
+      assertThat(row.version()).isPresent();
+      assertThat(row.sinceLastSeen().orElseThrow().toSeconds()).isGreaterThan(300);
+    }
+    device.kill(true);
+    expect(90, second, device, DeviceState.SILENT);
+    assertThat(row(second, device).summary())
+        .contains("gateway '" + gateway.member + "' lost its connection to it");
+  }
+
+  @Test
+  void aDeviceOfALostHubIsUnknown() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.cut(device, first, true);
+    net.run(120);
+    assertThat(row(first, device).hub()).contains(second.id());
+    net.cut(first, second, true);
+    for (PresetHost relay : List.of(net.office, net.instance)) {
+      net.cut(first, relay, true);
+    }
+    net.run(300);
+    assertThat(row(first, device).state()).isEqualTo(DeviceState.UNKNOWN);
+    assertThat(net.call(first, application -> application.peers.devices(new DeviceQuery()))
+            .result()
+            .isComplete())
+        .isFalse();
+  }
+
+  @Test
+  void aFullOutboxShowsOnEachHubWithin90Seconds() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.instance.kill(false); // so the hubs fill up, and take no more
+    net.expectWithin(
+        600,
+        "the outbox is full",
+        () -> net.call(
+                    device,
+                    application -> application.publish(
+                        net.fleet.ledger.create(
+                            device, PresetTopic.ORDERS, 60_000, false, net.world.now()),
+                        false))
+                .cause()
+            instanceof RetentionFullException);
+    net.expectWithin(
+        90,
+        "each hub shows it",
+        () -> net.hubs.stream()
+            .allMatch(hub -> row(hub, device).outboxPercent().orElseThrow() >= 60));
+    assertThat(net.call(first, application -> application.peers.devices(new DeviceQuery()))
+            .result()
+            .devices())
+        .extracting(DeviceStatus::name)
+        .containsSubsequence(device.member, "office");
+  }
+
+  @Test
+  void aDismissedDeviceIsOffEachListUntilItReturns() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    assertThat(net.call(first, application -> application.peers.dismissDevice(device.id()))
+            .cause())
+        .hasMessageContaining("has a route");
+    device.kill(false);
+    expect(90, first, device, DeviceState.SILENT);
+    assertThat(net.call(first, application -> application.peers.dismissDevice(device.id()))
+            .result())
+        .isTrue();
+    net.run(10);
+    net.hubs.forEach(hub -> assertThat(rows(hub, device)).isEmpty());
+    device.start();
+    expect(30, second, device, DeviceState.ONLINE);
+  }
+
+  @Test
+  void aDeviceMayNotReadTheList() {
+    net.start();
+    assertThat(net.call(net.office, application -> application.peers.devices(new DeviceQuery()))
+            .cause())
+        .isInstanceOf(PermissionDeniedException.class)
+        .hasMessageContaining("fencewire.devices");
+  }
+}
