@@ -189,6 +189,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a connection of {{ $labels.node }} closed in violation of an invariant"
+      - alert: FencewireDevicesSilent
+        expr: max by (node) (fencewire_devices_listed{state="silent"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} lists {{ $value }} silent devices"
+      - alert: FencewireOutboxesFilling
+        expr: max by (node) (fencewire_devices_outbox_filling) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} lists {{ $value }} devices with a filling outbox"
       - alert: FencewireOutdated
         expr: sum by (node) (fencewire_server_peers_version{version="newer"}) >= 3
         for: 10m

@@ -5,6 +5,7 @@ enum Feature {
   PRESETS("presets"),
   CONNECTIONS("connections, bans and the fence"),
   PRESENCE("presence"),
+  DEVICES("the device list, and traces"),
   MESSAGES("publish and subscribe, with headers and validators"),
   ORDER("the order of one caller's messages"),
   PATTERNS("topic patterns"),

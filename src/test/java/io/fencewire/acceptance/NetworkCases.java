@@ -14,6 +14,8 @@ import io.fencewire.NodeMeterBinder;
 import io.fencewire.Preset;
 import io.fencewire.acceptance.AcceptanceCase.Api;
 import io.fencewire.acceptance.AcceptanceCase.Nodes;
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DeviceStatus;
 import io.fencewire.api.DialException;
 import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.Membership;
@@ -25,6 +27,7 @@ import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.Presence;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
+import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.MessageId;
@@ -110,6 +113,40 @@ final class NetworkCases {
       assertThat(presence.get(device.identity()).state()).isEqualTo(NodePresence.State.ONLINE);
       assertThat(presence.nodes()).extracting(NodePresence::node).contains(device.identity());
     }
+  }
+
+  @AcceptanceCase(feature = Feature.DEVICES, nodes = AcceptanceCase.Nodes.HUB)
+  static void theDeviceListHasTheDevicesOfEachServerWithTheirReports(Caller app) {
+    until(() -> assertThat(
+            await(app.network().devices(new DeviceQuery().setStates(DeviceState.ONLINE)))
+                .devices())
+        .filteredOn(device -> device.version().isPresent())
+        .extracting(DeviceStatus::name)
+        .contains("till", "kiosk", "shop"));
+    assertThat(await(app.network().dismissDevice(PeerId.of(new byte[PeerId.SIZE]))))
+        .isFalse();
+  }
+
+  @AcceptanceCase(feature = Feature.DEVICES, api = Api.JSON, nodes = AcceptanceCase.Nodes.HUB)
+  static void jsonListsADeviceAndTracesItsMessage(Caller app) {
+    app.fleet().kiosk().publish(app.topic(), "hello");
+    MessageId id = app.collect(app.texts().replay()).next().id();
+    until(() -> {
+      assertThat(app.json("devices", "device", "kiosk")
+              .getJsonArray("devices")
+              .getJsonObject(0)
+              .getJsonObject("lastMessage"))
+          .isNotNull();
+      assertThat(Caller.field(
+              "state",
+              app.json("trace", "id", id.toString())
+                  .getJsonArray("messages")
+                  .getJsonObject(0)
+                  .getJsonArray("hubs")))
+          .containsExactly("stored");
+    });
+    assertThat(app.json("dismissDevice", "peer", "0".repeat(64)).getBoolean("isDismissed"))
+        .isFalse();
   }
 
   @AcceptanceCase(feature = Feature.PRESENCE, api = Api.JSON)

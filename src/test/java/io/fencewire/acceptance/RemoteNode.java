@@ -11,6 +11,7 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.MemoryStreams;
 import io.fencewire.Node;
 import io.fencewire.api.Codec;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -169,5 +170,9 @@ final class RemoteNode {
 
   Future<Void> close() {
     return node.close();
+  }
+
+  Future<Buffer> requestMember(String member, String topic, DirectRequestOptions options) {
+    return node.network().requestMember(member, topic, Buffer.buffer(), options);
   }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.MemoryStreams;
 import io.fencewire.acceptance.AcceptanceCase.Api;
 import io.fencewire.acceptance.AcceptanceCase.Nodes;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -20,6 +21,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PeerStream;
+import io.fencewire.api.RequestDeadline;
 import io.fencewire.api.Topic;
 import io.fencewire.api.Work;
 import io.fencewire.peer.Failure;
@@ -30,6 +32,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Requests, shared jobs, streams and the event-bus bridge. Between the device and the peer, they all pass the hub's relay. */
@@ -64,6 +67,49 @@ final class RequestCases {
           .isInstanceOfSatisfying(
               PeerException.class,
               problem -> assertThat(problem.failure()).isEqualTo(Failure.NO_HANDLER));
+    }
+  }
+
+  @AcceptanceCase(feature = Feature.REQUESTS)
+  static void aRequestByNameHasADeadline(Caller app) {
+    DirectRequestOptions options =
+        new DirectRequestOptions().setTimeout(TIMEOUT).setDeadline(true);
+    Work<String, String> typed = app.texts().answeredBy(RemoteNode.TEXT);
+    Map.of("till", app.fleet().till(), "kiosk", app.fleet().kiosk()).forEach((name, peer) -> {
+      app.keep(peer.answer(app.topic()));
+      assertThat(await(app.network().requestMember(name, app.topic(), buffer("e4"), options)))
+          .hasToString("e4!");
+      assertThat(await(app.network().requestMember(name, app.topic(), buffer("e5"))))
+          .hasToString("e5!");
+      assertThat(
+              await(app.network().requestPeer(peer.identity(), app.topic(), buffer("e6"), options)))
+          .hasToString("e6!");
+      assertThat(await(typed.requestMember(name, "e7"))).isEqualTo("e7!");
+      assertThat(await(typed.requestMember(name, "e8", options))).isEqualTo("e8!");
+      assertThat(await(typed.requestPeer(peer.identity(), "e9", options))).isEqualTo("e9!");
+      assertThat(app.json("request", "member", name, "topic", app.topic(), "text", "d4")
+              .getString("text"))
+          .isEqualTo("d4!");
+    });
+  }
+
+  @AcceptanceCase(feature = Feature.REQUESTS)
+  static void aHandlerInAnyJvmGetsTheRemainingTime(Caller app) {
+    app.keep(app.network()
+        .handle(
+            app.topic(),
+            request -> Future.succeededFuture(
+                buffer("" + RequestDeadline.current().orElseThrow().remaining().toMillis()))));
+    app.register(
+        app.address(".handle." + app.topic() + ".json"),
+        request -> JsonObject.of("text", "" + request.getLong("remainingMillis")));
+    for (String topic : List.of(app.topic(), app.topic() + ".json")) {
+      Buffer left = await(app.peer()
+          .requestMember(
+              app.place().isHub() ? "first" : "shop",
+              topic,
+              new DirectRequestOptions().setTimeout(TIMEOUT)));
+      assertThat(Long.parseLong(left.toString())).isBetween(1L, TIMEOUT.toMillis());
     }
   }
 

@@ -131,6 +131,26 @@ tests:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: the p99 round-trip time of alpha exceeds one second}
 
+  - name: alpha lists silent devices and a filling outbox, and beta only a device that has left
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_devices_listed{node="alpha", state="silent"}', values: 2x30}
+      - {series: 'fencewire_devices_outbox_filling{node="alpha"}', values: 1x30}
+      - {series: 'fencewire_devices_listed{node="beta", state="silent"}', values: 0x30}
+      - {series: 'fencewire_devices_listed{node="beta", state="left"}', values: 1x30}
+      - {series: 'fencewire_devices_outbox_filling{node="beta"}', values: 0x30}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FencewireDevicesSilent
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha lists 2 silent devices}
+      - eval_time: 20m
+        alertname: FencewireOutboxesFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha lists 1 devices with a filling outbox}
+
   - name: three peers of alpha have a newer version, and two of beta
     interval: 1m
     input_series:

@@ -34,6 +34,8 @@ final class BridgeCommandQueue {
       "readers",
       "groups",
       "presence",
+      "devices",
+      "trace",
       "files",
       "fetchFile",
       "readChunk");

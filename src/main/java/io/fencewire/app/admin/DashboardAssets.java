@@ -29,13 +29,17 @@ final class DashboardAssets {
       "app.js",
       "charts.js",
       "data.js",
+      "devices.js",
       "network.js",
+      "node.js",
       "publish.js",
       "reader.js",
       "story.js",
       "tables.js",
+      "tabs.js",
       "tail.js",
       "text.js",
+      "trace.js",
       "uplot.js");
 
   private final Map<String, Content> files = new LinkedHashMap<>();

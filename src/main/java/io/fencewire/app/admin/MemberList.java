@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -52,7 +53,15 @@ final class MemberList {
         .put("isPrivate", true)
         .put("network", state.network().name())
         .put("policy", policy == null ? null : policy.version().toString())
-        .put("self", json(self))
+        .put(
+            "self",
+            json(self)
+                .put(
+                    "mayPublish",
+                    !TopicFilter.NONE.covers(state
+                        .current()
+                        .publishTopics(
+                            state.self().identity(), state.issuerOf(state.self().identity())))))
         .put("members", new JsonArray(members));
   }
 

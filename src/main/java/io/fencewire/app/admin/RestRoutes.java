@@ -92,6 +92,13 @@ final class RestRoutes {
         (node, routing) -> Future.succeededFuture(report.closes(node)));
     ofNode(router.get(ROOT + "/members"), (node, routing) -> node.members());
     ofNode(router.get(ROOT + "/presence"), this::presence);
+    ofNode(router.get(ROOT + "/devices"), this::devices);
+    command(router, "/devices/dismiss", "dismissDevice");
+    ofNode(
+        router.get(ROOT + "/trace"),
+        (node, routing) ->
+            askScoped(node, routing, "trace", parameters(routing, "id", TOPIC, "pattern", "key")));
+    ofNode(router.get(ROOT + "/session"), this::session);
     routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
@@ -163,13 +170,57 @@ final class RestRoutes {
         query.put(list, new JsonArray(given.all(list, text -> text)));
       }
     }
-    ScopedTokenGuard.require(routing, "presence", query);
+    return askScoped(node, routing, "presence", query);
+  }
+
+  private Future<JsonObject> devices(NodeClient node, RoutingContext routing) {
+    QueryParameters given = new QueryParameters(routing);
+    given.allowOnly(List.of(
+        NODE,
+        "access_token",
+        "state",
+        "members",
+        "role",
+        "device",
+        "search",
+        "problems",
+        "sort",
+        "descending",
+        "after",
+        MOST));
+    JsonObject query = parameters(routing, "role", "device", "search", "sort", "after", MOST)
+        .put("problems", given.flag("problems"))
+        .put("descending", given.flag("descending"));
+    for (String list : List.of("state", "members")) {
+      if (given.has(list)) {
+        query.put(list, new JsonArray(given.all(list, text -> text)));
+      }
+    }
+    return askScoped(node, routing, "devices", query);
+  }
+
+  /** What the dashboard may show to this client. */
+  private Future<JsonObject> session(NodeClient node, RoutingContext routing) {
+    TokenAccount account = ScopedTokenGuard.account(routing);
+    ScopedToken token = account == null ? null : account.authorizer().token();
+    return store(node, routing)
+        .keepsDeviceList()
+        .map(isHub -> JsonObject.of("node", node.name(), "isHub", isHub)
+            .put("token", token == null ? null : token.name())
+            .put("maySeeDevices", token == null || token.seesDevices())
+            .put(
+                "mayTrace",
+                token == null
+                    || (token.seesDevices() && !token.read().patterns().isEmpty())));
+  }
+
+  /** A query whose reply has only what the client's token may see. */
+  private Future<JsonObject> askScoped(
+      NodeClient node, RoutingContext routing, String verb, JsonObject query) {
+    ScopedTokenGuard.require(routing, verb, query);
     TokenAccount account = ScopedTokenGuard.account(routing);
     return ask(
-        node,
-        routing,
-        "presence",
-        account == null ? query : account.authorizer().restrict("presence", query));
+        node, routing, verb, account == null ? query : account.authorizer().restrict(verb, query));
   }
 
   private StoreClient store(NodeClient node, RoutingContext routing) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAt null if it never expires
  * @param presence whether it sees the presence of all nodes
  * @param presenceOf the members whose nodes it sees otherwise
+ * @param devices the members that it sees in the device list
  */
 record ScopedToken(
     String name,
@@ -34,7 +35,8 @@ record ScopedToken(
     List<String> readers,
     List<String> groups,
     boolean presence,
-    MemberPatterns presenceOf) {
+    MemberPatterns presenceOf,
+    MemberPatterns devices) {
   /** The field that says whether all admin ports of the node accept a token. */
   static final String ALL_PORTS = "allPorts";
 
@@ -56,6 +58,7 @@ record ScopedToken(
       "groups",
       "presence",
       "presenceOf",
+      "devices",
       "expires",
       ALL_PORTS);
 
@@ -93,10 +96,11 @@ record ScopedToken(
     }
     if (!token.presence
         && !token.hasLimitedPresence()
+        && !token.seesDevices()
         && Stream.of(token.publish, token.read, token.request, token.handle)
             .allMatch(right -> right.patterns().isEmpty())) {
       throw new IllegalArgumentException(
-          "a token needs at least one of the rights publish, read, request, handle and presence");
+          "a token needs at least one of the rights publish, read, request, handle, presence and devices");
     }
     return token;
   }
@@ -126,7 +130,8 @@ record ScopedToken(
         names(json, "readers"),
         names(json, "groups"),
         presence,
-        new MemberPatterns(texts(json, "presenceOf")));
+        new MemberPatterns(texts(json, "presenceOf")),
+        new MemberPatterns(texts(json, "devices")));
   }
 
   private static Duration lifetime(String text) {
@@ -191,6 +196,10 @@ record ScopedToken(
     return !presenceOf.patterns().isEmpty();
   }
 
+  boolean seesDevices() {
+    return !devices.patterns().isEmpty();
+  }
+
   boolean isExpired(Instant now) {
     return expiresAt != null && !now.isBefore(expiresAt);
   }
@@ -215,6 +224,7 @@ record ScopedToken(
         .put("groups", new JsonArray(groups))
         .put("presence", presence)
         .put("presenceOf", new JsonArray(presenceOf.patterns()))
+        .put("devices", new JsonArray(devices.patterns()))
         .put("expiresAt", expiresAt == null ? null : expiresAt.toString());
   }
 }

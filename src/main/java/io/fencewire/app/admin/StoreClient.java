@@ -1,6 +1,8 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.bus.message.StoreMessage.ListTables;
@@ -51,6 +53,16 @@ final class StoreClient {
                 "waits",
                 new JsonArray(page.waits().stream().map(StoreClient::json).toList()))
             .put("isAll", page.isAll()));
+  }
+
+  /** Whether the node is a hub with a device list. One that is too busy to answer has a list. */
+  Future<Boolean> keepsDeviceList() {
+    return bus.askNear(
+            bus.addresses().deviceList(),
+            new RoleQuestion.AskStats(),
+            NodeClient.ANSWER_MILLIS,
+            RoleAnswer.RoleStats.class)
+        .transform(end -> Future.succeededFuture(!NodeBus.isAbsence(end.cause())));
   }
 
   /** The refusing rules, and what each waits for. */

@@ -22,7 +22,8 @@ record TokenAuthorizer(ScopedToken token) {
   /** Each of these routes that names a topic must also pass its command to {@link #denial}. */
   private static final Pattern ROUTES =
       Pattern.compile("POST /api/v1/(publish|flush|request|files|readers/retry)"
-          + "|(GET|HEAD) /api/v1/(messages|topics/[^/]+/messages|presence|readers/dead-letters|files|files/content|files/reference|files/sha256)"
+          + "|(GET|HEAD) /api/v1/(messages|topics/[^/]+/messages|presence|devices|trace|session|readers/dead-letters|files|files/content|files/reference|files/sha256)"
+          + "|(GET|HEAD) (/page/[^/]+)?"
           + "|(GET|HEAD) /bus/(text|websocket|info|[^/]+/[^/]+/websocket)");
 
   /** The commands that begin or continue the transfer of a file. */
@@ -78,6 +79,14 @@ record TokenAuthorizer(ScopedToken token) {
         token.hasLimitedPresence()
             ? adminField(command, "witnesses", "members")
             : unless(token.presence(), "see presence");
+      case "devices" ->
+        adminField(command, "scope").or(() -> unless(token.seesDevices(), "see devices"));
+      case "trace" ->
+        adminField(command, "readable")
+            .or(() -> unless(
+                token.seesDevices() && !token.read().patterns().isEmpty(),
+                "trace messages; that needs the rights devices and read"))
+            .or(() -> command.containsKey("id") ? Optional.empty() : read(command));
       default -> Optional.of("use the command '" + verb + "'");
     };
     return denied.map(this::mayNot).orElse(null);
@@ -87,6 +96,13 @@ record TokenAuthorizer(ScopedToken token) {
   JsonObject restrict(String verb, JsonObject command) {
     if (TRANSFERS.contains(verb)) {
       return command.copy().put("owner", token.hash());
+    }
+    // In an open network no device has a name, so no pattern would match.
+    if (verb.equals("devices") && !token.devices().patterns().contains("*")) {
+      return command.copy().put("scope", new JsonArray(token.devices().patterns()));
+    }
+    if (verb.equals("trace")) {
+      return command.copy().put("readable", new JsonArray(token.read().patterns()));
     }
     if (verb.equals("latest")) {
       return command.copy().put("isScoped", true);

@@ -23,6 +23,7 @@ final class CommandHelp {
         subscribe   Prints the messages of a topic
         request     Sends a request, and prints the reply
       Operate a running node; 'fencewire NOUN list' lists each kind:
+        devices, trace                      Who is silent; where a message is
         file                                Publish, fetch and list files
         topic, reader, group, table         Stored data and its consumers
         rule, drain                         What retention waits for; drain a hub
@@ -41,7 +42,6 @@ final class CommandHelp {
       Examples:
         fencewire init shops --hub hub1.example.org --hub hub2.example.org
         fencewire status --data hub-1
-        fencewire group list --data hub-1
       """;
 
   /** A command shows those that begin with its name. */
@@ -50,6 +50,9 @@ final class CommandHelp {
       init shops --hub hub1.example.org --hub hub2.example.org
       init farm --hub hub.example.org --publish 'readings/{name}' --group archive
       status --data hub-1
+      devices --problems --data hub-1
+      devices station-17 --data hub-1
+      trace --pattern 'orders/*' --key A-1042 --data hub-1
       run --preset hub --data hub-1 --invitation hub-1.txt --admin 4180
       run --listen :4130 --data node --admin 4180
       run --bootstrap 192.168.1.10 --data node

@@ -64,6 +64,8 @@ public final class CommandParser implements Callable<Integer> {
       DemoCommand.class,
       InitCommand.class,
       StatusCommand.class,
+      DevicesCommand.class,
+      TraceCommand.class,
       PublishCommand.class,
       SubscribeCommand.class,
       RequestCommand.class,
@@ -441,6 +443,8 @@ public final class CommandParser implements Callable<Integer> {
         entry(RecordCommand.class, RecordCommand::new),
         entry(FlightCommand.ReleasedSave.class, FlightCommand.ReleasedSave::new),
         entry(StatusCommand.class, StatusCommand::new),
+        entry(DevicesCommand.class, DevicesCommand::new),
+        entry(TraceCommand.class, TraceCommand::new),
         entry(AdminPortMixin.class, admin -> admin));
 
     private static Map.Entry<Class<?>, Function<AdminPortMixin, ?>> entry(

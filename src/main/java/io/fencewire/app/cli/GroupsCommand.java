@@ -126,7 +126,9 @@ public final class GroupsCommand implements Callable<Integer> {
         status(group),
         one -> ListFormatter.table(
             one.getJsonArray("members"),
-            "no members",
+            isStandby(one)
+                ? "this hub is a standby; the instances are at the active hub"
+                : "no members",
             MEMBER_HEAD,
             member -> List.of(
                 cell(member, "peer"),
@@ -199,8 +201,18 @@ public final class GroupsCommand implements Callable<Integer> {
         group.containsKey("pattern")
             ? group.getString("pattern") + " (pattern)"
             : group.getString("topic"),
-        String.valueOf(group.getJsonArray("members").size()),
+        isStandby(group)
+            ? "standby"
+            : String.valueOf(group.getJsonArray("members").size()),
         cell(group, "lag"),
         cell(group, "deadLetters"));
+  }
+
+  /** The instances are at the hub that delivers, and only that one counts blocked authors. */
+  private static boolean isStandby(JsonObject group) {
+    return !group.containsKey("blockedAuthors")
+        && group.getJsonArray("members").isEmpty()
+        && group.getJsonArray("hubs", new JsonArray()).stream()
+            .anyMatch(hub -> ((JsonObject) hub).getBoolean("active"));
   }
 }

@@ -2,10 +2,14 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fencewire.api.Codec;
 import io.fencewire.api.DialException;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.Work;
+import io.fencewire.app.admin.MemberLookup;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.MemberOptions;
@@ -26,6 +30,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -112,6 +117,17 @@ public final class RequestCommand implements Callable<Integer> {
       description = "The address of any node of the network; then no running node is needed.")
   private @Nullable DialTarget bootstrap;
 
+  @Option(
+      names = "--no-deadline",
+      description =
+          "With the name of a member: let its handler start also after --timeout. A node of 0.5.0 needs that.")
+  private boolean noDeadline;
+
+  @Option(
+      names = "--with-deadline",
+      description = "With an identity or an ADDRESS: let no handler start after --timeout.")
+  private boolean withDeadline;
+
   @Option(names = "--lan", description = TemporaryNode.LAN_DESCRIPTION)
   private boolean lan;
 
@@ -146,6 +162,9 @@ public final class RequestCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (noDeadline) {
+      mustBeLeftOut("--no-deadline", "--with-deadline");
+    }
     if (topic != null) {
       print(askAny(topic));
       return 0;
@@ -190,7 +209,7 @@ public final class RequestCommand implements Callable<Integer> {
     if (second != null) {
       throw new IllegalArgumentException("--topic names the topic: only TEXT may follow");
     }
-    mustBeLeftOut("--topic", "--peer");
+    mustBeLeftOut("--topic", "--peer", "--no-deadline", "--with-deadline");
     Envelope<Buffer> request = request(first);
     if (usesRunningNode()) {
       mustNotConfigureOwnNode("--topic without --bootstrap");
@@ -198,7 +217,7 @@ public final class RequestCommand implements Callable<Integer> {
     }
     mustNotNameRunningNode();
     PeerRequestOptions how = new PeerRequestOptions().setTimeout(admin.timeout());
-    return fromHere(bootstrap, null, (own, there) -> own.requestWithHeaders(wanted, request, how));
+    return fromHere(bootstrap, (own, there) -> own.requestWithHeaders(wanted, request, how));
   }
 
   private MembershipOptions membership() {
@@ -254,26 +273,47 @@ public final class RequestCommand implements Callable<Integer> {
         .put("topic", about)
         .put("body", Base64.getEncoder().encodeToString(request.value().getBytes()))
         .put("seconds", admin.timeout().plusMillis(999).toSeconds());
-    if (who != null) {
+    if (who != null && isMember(client, who)) {
+      question.put("member", who);
+    } else if (who != null) {
       question.put("peer", client.identity(who));
     }
-    return client.post("/request", question);
+    // An earlier release refuses the field.
+    return client.post(
+        "/request", noDeadline || withDeadline ? question.put("deadline", withDeadline) : question);
+  }
+
+  /** A name may look like the first digits of an identity. Then the policy decides. */
+  private static boolean isMember(AdminClient client, String who) throws IOException {
+    return !MemberLookup.isIdentity(who)
+        && client.get("/members").getJsonArray("members").stream()
+            .anyMatch(member -> ((JsonObject) member)
+                .getString("name")
+                .equals(Normalizer.normalize(who.strip(), Normalizer.Form.NFC)));
   }
 
   /** Asks this peer, or if none is named the node at the address. */
   private JsonObject askFromHere(
       @Nullable DialTarget target, @Nullable String wanted, String about, Envelope<Buffer> request)
       throws IOException {
-    return fromHere(
-        target,
-        wanted,
-        (own, there) -> own.requestWithHeaders(there, about, request, admin.timeout()));
+    return fromHere(target, (own, there) -> {
+      DirectRequestOptions how = new DirectRequestOptions().setTimeout(admin.timeout());
+      if (noDeadline || withDeadline) {
+        how.setDeadline(withDeadline);
+      }
+      Work<Envelope<Buffer>, Envelope<Buffer>> work =
+          own.topic(about).withHeaders().answeredWithHeaders(Codec.of(body -> body, body -> body));
+      return wanted == null
+          ? work.requestPeer(there, request, how)
+          : MemberLookup.isIdentity(wanted)
+              ? work.requestPeer(PeerId.parse(wanted), request, how)
+              : work.requestMember(wanted, request, how);
+    });
   }
 
   /** Without a target it dials the bootstrap addresses of the private network. */
   private JsonObject fromHere(
       @Nullable DialTarget target,
-      @Nullable String wanted,
       BiFunction<PeerNetwork, PeerId, Future<Envelope<Buffer>>> question)
       throws IOException {
     JsonObject network = new JsonObject().put("protocol", "fencewire").put("name", name);
@@ -294,8 +334,8 @@ public final class RequestCommand implements Callable<Integer> {
           : store == null
               ? connect(node, Objects.requireNonNull(target))
               : node.connectAny(target == null ? store.bootstrap() : List.of(target));
-      PeerId asked = wanted == null ? there : node.identity(wanted);
-      Envelope<Buffer> reply = node.awaitReply(own -> question.apply(own, asked));
+
+      Envelope<Buffer> reply = node.awaitReply(own -> question.apply(own, there));
       return JsonMapper.withHeaders(
           JsonMapper.withBody(new JsonObject(), reply.value().getBytes()), reply.headers());
     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class TokenCommand {
   private static final List<String> LISTS =
-      List.of("publish", "read", "request", "handle", "readers", "groups", "presenceOf");
+      List.of("publish", "read", "request", "handle", "readers", "groups", "presenceOf", "devices");
 
   @Mixin
   private final AdminPortMixin admin;
@@ -86,6 +86,13 @@ public final class TokenCommand {
           @Nullable
           List<String> presenceOf,
       @Option(
+              names = "--devices",
+              paramLabel = "MEMBERS",
+              description =
+                  "It may open the dashboard's read-only view, and see these members in the device list: a name, or a prefix and *. With --read it may trace messages.")
+          @Nullable
+          List<String> devices,
+      @Option(
               names = "--expires",
               paramLabel = "DURATION",
               description = "Its lifetime, such as 12h or 30d. Default: until it is revoked.")
@@ -97,8 +104,11 @@ public final class TokenCommand {
                   "It is valid at the admin ports of all JVMs of the node. Default: only at this port.")
           boolean isForAllPorts)
       throws IOException {
-    // An earlier release refuses the field.
+    // An earlier release refuses these fields.
     JsonObject body = isForAllPorts ? JsonObject.of("allPorts", true) : new JsonObject();
+    if (devices != null) {
+      body.put("devices", values(devices));
+    }
     JsonObject token = admin
         .client()
         .post(
@@ -172,7 +182,7 @@ public final class TokenCommand {
   private static String rights(JsonObject token) {
     return Stream.concat(
             LISTS.stream()
-                .filter(field -> !token.getJsonArray(field).isEmpty())
+                .filter(field -> !token.getJsonArray(field, new JsonArray()).isEmpty())
                 .map(field -> field + " " + token.getJsonArray(field).getList()),
             Stream.of("presence", "allPorts").filter(flag -> token.getBoolean(flag, false)))
         .collect(Collectors.joining("; "));

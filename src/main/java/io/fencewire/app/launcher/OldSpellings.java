@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Tells the commands and options that help shows from their released forms, which only keep working. */
 public final class OldSpellings {
-  /** An option that has one of these names also has a clearer one. */
+  /** These names are hidden where the option also has a clearer one. */
   private static final Set<String> OPTIONS = Set.of("--folder", "--key");
 
   /** What replaces each hidden command. */
@@ -28,7 +28,7 @@ public final class OldSpellings {
           String[] names = Stream.of(option.names())
               .filter(name -> !OPTIONS.contains(name))
               .toArray(String[]::new);
-          return names.length == option.names().length
+          return names.length == 0 || names.length == option.names().length
               ? option
               : OptionSpec.builder(option).names(names).build();
         })

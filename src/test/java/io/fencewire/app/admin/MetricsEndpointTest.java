@@ -91,6 +91,8 @@ class MetricsEndpointTest {
         .removeIf(name -> name.toString().startsWith("membership_")); // see MemberRoutesTest
     help.keySet().removeIf(name -> name.toString().startsWith("group_")); // see BridgeGroupTest
     help.keySet()
+        .removeIf(name -> name.toString().startsWith("devices_")); // see DevicesCommandTest
+    help.keySet()
         .removeIf(name -> name.toString().startsWith("gossip_backlog_")); // see RefusingRuleTest
 
     assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age|_expiry)_seconds)? \\w+\n", text))
@@ -142,6 +144,7 @@ class MetricsEndpointTest {
 
     asked.remove("fencewire_gossip_backlog_percent"); // needs a rule: see RefusingRuleTest
     asked.removeAll(Set.of("fencewire_group_lag", "fencewire_group_members")); // BridgeGroupTest
+    asked.removeIf(name -> name.startsWith("fencewire_devices_")); // DevicesCommandTest
     assertThat(asked).hasSizeGreaterThan(5);
     assertThat(exported).containsAll(asked);
   }
