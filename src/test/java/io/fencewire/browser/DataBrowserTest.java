@@ -78,7 +78,7 @@ class DataBrowserTest {
     await(vertx.close());
   }
 
-  /** Its screenshots are in target/screenshots. The README shows dashboard.png. */
+  /** Its screenshots are in target/screenshots. */
   @Test
   void aHubShowsItsData() throws IOException {
     Node till = await(Fencewire.start(vertx, options("till")));

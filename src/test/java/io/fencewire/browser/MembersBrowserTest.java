@@ -43,10 +43,10 @@ class MembersBrowserTest {
       assertThat(browser.value("document.body.textContent")).asString().doesNotContain("fwinv1");
       awaitText("#connections tbody", "anna (relay)");
       awaitText("#members tbody tr:nth-child(1)", "1 node connected");
-      awaitText("#members tbody tr:nth-child(2)", "not connected");
+      awaitText("#members tbody tr:nth-child(2)", "none");
       browser.screenshot(Path.of("target/screenshots/members.png"));
       await(anna.close());
-      awaitText("#members tbody tr:nth-child(1)", "not connected");
+      awaitText("#members tbody tr:nth-child(1)", "none");
       assertThat(browser.complaints()).isEmpty();
     }
   }

@@ -43,7 +43,7 @@ class DashboardAssetsTest {
   @Test
   void everyFileItNamesIsServedFromHere() {
     List<String> files =
-        found("(?:src|href)=\"(?!data:)([^\"]+)\"", http.get("/").text());
+        found("(?:src|href)=\"(?!data:|#)([^\"]+)\"", http.get("/").text());
 
     assertThat(files).hasSize(3).allSatisfy(file -> {
       assertThat(file).startsWith("page/");
@@ -60,6 +60,10 @@ class DashboardAssetsTest {
         "app.js",
         "charts.js",
         "data.js",
+        "devices.js",
+        "node.js",
+        "tabs.js",
+        "trace.js",
         "network.js",
         "reader.js",
         "story.js",

@@ -2,7 +2,7 @@
 const TIMEOUT_MILLIS = 15000;
 
 /** After a 401 nothing more is sent, because each request would ask for the password again. */
-export const access = { isDenied: false, onDenied() {} };
+export const access = { isDenied: false, listeners: [] };
 
 /** The URL of a route. It is absolute, because fetch refuses a page URL with a password in it. */
 export function url(path, parameters = {}) {
@@ -14,16 +14,16 @@ export function url(path, parameters = {}) {
 }
 
 /** A GET, or with a body a POST. A failure has the node's error message. */
-export async function call(path, parameters, body) {
+export async function call(path, parameters, body, timeoutMillis = TIMEOUT_MILLIS) {
   if (access.isDenied) {
     throw new Error('the token is missing or wrong');
   }
   const post = body && { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
-  const response = await fetch(url(path, parameters), { ...post, signal: AbortSignal.timeout(TIMEOUT_MILLIS) })
+  const response = await fetch(url(path, parameters), { ...post, signal: AbortSignal.timeout(timeoutMillis) })
     .catch(() => { throw new Error('the admin port does not answer'); });
   if (response.status === 401) {
     access.isDenied = true;
-    access.onDenied();
+    access.listeners.forEach(listener => listener());
     throw new Error('the token is missing or wrong');
   }
   const reply = await response.json().catch(() => null);

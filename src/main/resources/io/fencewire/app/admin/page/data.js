@@ -1,7 +1,9 @@
 // The lists of topics, rules, groups, readers, tables, files, members and online nodes, and the sync status.
 import { call } from './api.js';
-import { badge, button, filter, name, row, rows, set, words } from './tables.js';
+import { badge, button, filter, name, onViewChange, row, rows, set, words } from './tables.js';
+import { tabs } from './tabs.js';
 import { visible } from './text.js';
+import { traceMessage } from './trace.js';
 
 const find = id => document.getElementById(id);
 const TOPICS_PAGE = 50;
@@ -61,7 +63,17 @@ async function loadReaders(node) {
   return { readers: readers.filter(reader => !isOfGroup(reader)), withGroups: readers };
 }
 
-const LOADERS = { presence: loadPresence, files: loadFiles, readers: loadReaders };
+/** The node lists topics by name, so those with a prefix begin just before it, and end at the first other one. */
+async function loadTopics(node, after) {
+  const prefix = find('topics-prefix').value;
+  const last = Array.from(prefix).at(-1);
+  const before = last && prefix.slice(0, -last.length) + (last.length > 1 ? '\ud7ff' : `${String.fromCharCode(last.charCodeAt(0) - 1)}\uffff`);
+  const page = await call('topics', { node, most: TOPICS_PAGE, after: after ?? before });
+  const topics = page.topics.filter(({ topic }) => topic.startsWith(prefix));
+  return { ...page, topics, isAll: page.isAll || !page.topics.at(-1).topic.startsWith(prefix) };
+}
+
+const LOADERS = { topics: loadTopics, presence: loadPresence, files: loadFiles, readers: loadReaders };
 
 export class Data {
   /** The callbacks get the topic or the reader that the user opens. */
@@ -73,7 +85,8 @@ export class Data {
     find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
     ['rules', 'groups', 'readers', 'tables', 'files', 'members', 'presence']
-      .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
+      .forEach(list => onViewChange(list, () => this.load(list)));
+    find('topics-prefix').addEventListener('input', () => this.turn(() => { this.starts = []; }));
     find('presence-watch').addEventListener('click', () => {
       this.watchPresence();
       find('presence-filter').focus();
@@ -108,7 +121,7 @@ export class Data {
 
   refresh() {
     if (this.node !== undefined) {
-      this.load('topics', { most: TOPICS_PAGE, after: this.starts.at(-1) });
+      this.load('topics', this.starts.at(-1));
       this.load('rules');
       this.load('groups');
       this.load('readers');
@@ -122,11 +135,11 @@ export class Data {
   }
 
   /** One request for each list at a time. The reply for an earlier node or page is dropped. */
-  async load(list, parameters) {
+  async load(list, after) {
     if (this.loading.has(list)) {
       return;
     }
-    const request = LOADERS[list]?.(this.node) ?? call(list, { ...parameters, node: this.node });
+    const request = LOADERS[list]?.(this.node, after) ?? call(list, { node: this.node });
     this.loading.set(list, request);
     const reply = await request.catch(error => ({ error }));
     if (this.loading.get(list) !== request) {
@@ -195,7 +208,8 @@ export class Data {
       one.cells[8].append(button('Manage', () => this.onReader(this.node, pattern ? { pattern, as } : { topic, as })));
       return one;
     });
-    byKey.forEach(({ lag, deadLetters, members, hubs }, key) => {
+    this.blocked(groups ?? []);
+    byKey.forEach(({ lag, deadLetters, members, hubs, blockedAuthors }, key) => {
       const { cells } = made.get(key);
       const active = hubs?.find(hub => hub.active);
       const replicating = hubs?.filter(hub => hub.replicating).length;
@@ -209,8 +223,37 @@ export class Data {
       set(cells[3], count(deadLetters));
       cells[3].classList.toggle('error', deadLetters > 0);
       set(cells[4], count(members.reduce((sum, member) => sum + member.inFlight, 0)));
-      badge(cells[5], words.count(members.length, 'instance'), members.length > 0 ? 'good' : lag > 0 && !active ? 'warn' : 'plain');
+      const isStandby = active && blockedAuthors === undefined && members.length === 0;
+      badge(cells[5], isStandby ? 'at the active hub' : words.count(members.length, 'instance'), members.length > 0 ? 'good' : lag > 0 && !active ? 'warn' : 'plain');
       name(cells[6], [...new Set(members.map(member => member.name ?? member.peer.slice(0, 12)))].join(', ') || '–');
+    });
+  }
+
+  /** The messages that hold up their authors. Only the active hub of a group knows them. */
+  blocked(groups) {
+    const all = new Map(groups.flatMap(({ group, blocked = [] }) => blocked.map(one => [`${group} ${one.id}`, { ...one, group }])));
+    const known = groups.filter(group => group.blockedAuthors !== undefined);
+    const total = known.reduce((sum, group) => sum + group.blockedAuthors, 0);
+    find('d-blocked').parentElement.hidden = groups.length === 0;
+    set(find('d-blocked'), known.length === 0 ? '–' : count(total));
+    set(find('d-blocked-words'), known.length < groups.length ? 'blocked authors; see the active hub' : 'authors blocked in a group');
+    find('d-blocked').classList.toggle('error', total > 0);
+    find('blocking-messages').hidden = all.size === 0;
+    set(find('blocked-note'), total > all.size ? `These have waited longest, of ${count(total)}.` : '');
+    const made = rows(find('blocked'), [...all.keys()], key => {
+      const one = row(7);
+      one.cells[5].className = 'why';
+      one.cells[6].append(...(tabs.has('trace') ? [button('Trace', () => traceMessage(all.get(key).id))] : []));
+      return one;
+    });
+    all.forEach((message, key) => {
+      const { cells } = made.get(key);
+      name(cells[0], message.name ?? message.author.slice(0, 8));
+      name(cells[1], message.group);
+      name(cells[2], message.key ?? '–');
+      set(cells[3], count(message.attempts));
+      set(cells[4], words.span(message.seconds));
+      set(cells[5], visible(message.cause));
     });
   }
 
@@ -243,6 +286,7 @@ export class Data {
       find('membership').hidden = !isPrivate;
     }
     find('self').hidden = !isPrivate;
+    find('publishing').hidden = self?.mayPublish === false;
     if (isPrivate) {
       const who = self.state === 'unknown' ? 'not admitted'
         : `member ${self.name}, role ${self.role}${self.state === 'active' ? '' : `, ${self.state}`}`;
@@ -257,8 +301,8 @@ export class Data {
       badge(cells[2], member.state, MEMBER_TONES[member.state]);
       const nodes = [...(member.isSelf ? ['this node'] : []),
         ...(member.connected.length > 0 ? [`${words.count(member.connected.length, 'node')} connected`] : [])];
-      const tone = nodes.length > 0 ? 'good' : member.state === 'active' ? 'warn' : 'plain';
-      badge(cells[3], nodes.join(', ') || 'not connected', tone);
+      // A member at another hub or behind a gateway is healthy without one.
+      badge(cells[3], nodes.join(', ') || 'none', nodes.length > 0 ? 'good' : 'plain');
     });
   }
 
@@ -267,7 +311,7 @@ export class Data {
     const made = rows(find('presence'), all.map(one => one.peer), () => row(4));
     for (const one of all) {
       const { cells } = made.get(one.peer);
-      set(cells[0], one.peer.slice(0, 12));
+      name(cells[0], one.member ?? one.peer.slice(0, 12));
       cells[0].title = one.peer;
       badge(cells[1], one.state, PRESENCE_TONES[one.state]);
       age(cells[2], one.since, this.now);

@@ -126,7 +126,8 @@ export class Network {
       const strength = change.gone ? left : Math.max(.35, left);
       this.line(pen, places, change, colour(change.gone ? '--bad' : '--good'), strength, 2.5);
     }
-    places.forEach((at, node) => this.dot(pen, at, node));
+    this.labels = [];
+    [...places].sort(([a], [b]) => (b === this.chosen) - (a === this.chosen)).forEach(([node, at]) => this.dot(pen, at, node));
   }
 
   line(pen, places, { from, to, through }, stroke, strength, width = 1.2) {
@@ -170,7 +171,16 @@ export class Network {
       pen.fillStyle = colour('--faint');
       pen.font = '12px system-ui, sans-serif';
       pen.textAlign = 'center';
-      pen.fillText(node, x, y < this.canvas.clientHeight / 2 ? y - 10 : y + 20);
+      this.label(pen, node, x, y < this.canvas.clientHeight / 2 ? y - 10 : y + 20);
+    }
+  }
+
+  /** A label that would overlap an earlier one is left out. */
+  label(pen, text, x, y) {
+    const half = pen.measureText(text).width / 2 + 2;
+    if (this.labels.every(other => Math.abs(other.x - x) > other.half + half || Math.abs(other.y - y) > 13)) {
+      this.labels.push({ x, y, half });
+      pen.fillText(text, x, y);
     }
   }
 }

@@ -1,6 +1,6 @@
 // The dialog of one durable reader: it moves the reader, and retries or discards its dead letters.
 import { call } from './api.js';
-import { button, row, rows, set, words } from './tables.js';
+import { button, filter, name, onViewChange, row, rows, set, words } from './tables.js';
 import { payload, visible } from './text.js';
 
 const find = id => document.getElementById(id);
@@ -16,6 +16,7 @@ export class ReaderDialog {
     this.onChange = onChange;
     this.starts = []; // the last id of each earlier page
     find('reader').addEventListener('close', () => { this.request = undefined; });
+    onViewChange('letters', () => this.turn(() => {}));
     find('seek-to').addEventListener('change', () => this.showInput());
     find('seek').addEventListener('submit', event => {
       event.preventDefault();
@@ -74,15 +75,17 @@ export class ReaderDialog {
     find('letters-next').disabled = isAll;
     find('letters-previous').disabled = this.starts.length === 0;
     find('letters-pages').hidden = isAll && this.starts.length === 0;
-    const made = rows(find('letters'), all.map(letter => letter.id), id => {
-      const one = row(5);
+    const shown = filter('letters', all).shown;
+    const made = rows(find('letters'), shown.map(letter => letter.id), id => {
+      const one = row(6);
       one.cells[0].title = id;
       one.cells[1].className = one.cells[2].className = 'body';
-      one.cells[4].append(button('Retry', () => this.retry({ id })), ' ', button('Discard', () => this.discard({ id })));
+      one.cells[5].append(button('Retry', () => this.retry({ id })), ' ', button('Discard', () => this.discard({ id })));
       return one;
     });
-    for (const letter of all) {
+    for (const letter of shown) {
       const { cells } = made.get(letter.id);
+      name(cells[4], letter.authorName ?? letter.author.slice(0, 8));
       set(cells[0], new Date(letter.time).toLocaleString());
       set(cells[1], (this.reader.pattern ? `${visible(letter.topic)}: ` : '') + payload(letter));
       set(cells[2], visible([letter.reason, letter.cause.replace(WRAPPER, '')].filter(Boolean).join(': ')));

@@ -28,7 +28,7 @@ export const words = {
     ({ punched: ', punched', web_socket: ', WebSocket' }[path] ?? '') + (pathReason ? ` (${visible(pathReason)})` : ''),
 };
 
-const ROWS_MAX = 100;
+const ROWS_STEP = 100;
 const SVG = 'http://www.w3.org/2000/svg';
 
 export function set(cell, text) {
@@ -58,17 +58,57 @@ export function button(text, onClick) {
   return made;
 }
 
-/** The first items that have each word of a list's filter, and a note that counts them. */
+/** Makes each header with data-sort a button. The result has the chosen field, and whether its order is reversed. */
+export function sortable(table, onChange) {
+  const order = { field: undefined, isReversed: false };
+  const headers = [...table.querySelectorAll('th[data-sort]')];
+  for (const header of headers) {
+    header.replaceChildren(button(header.textContent, () => {
+      order.isReversed = order.field === header.dataset.sort && !order.isReversed;
+      order.field = header.dataset.sort;
+      headers.forEach(one => { one.ariaSort = one !== header ? null : order.isReversed ? 'descending' : 'ascending'; });
+      onChange();
+    }));
+  }
+  return order;
+}
+
+const views = new Map();
+
+/** Calls back when the user filters or sorts a list, or wants more of its rows. */
+export function onViewChange(list, onChange) {
+  const view = { order: sortable(document.getElementById(list), onChange), limit: ROWS_STEP };
+  view.more = button('Show more', () => {
+    view.limit += ROWS_STEP;
+    onChange();
+  });
+  view.more.hidden = true;
+  document.getElementById(`${list}-note`).after(view.more);
+  document.getElementById(`${list}-filter`).addEventListener('input', onChange);
+  views.set(list, view);
+}
+
+const COLLATOR = new Intl.Collator(undefined, { numeric: true });
+
+/** The first items that have each word of a list's filter, in the chosen order, and a note that counts them. */
 export function filter(list, all) {
-  const input = document.getElementById(`${list}-filter`);
-  const wanted = input?.value.toLowerCase().split(/\s+/).filter(Boolean) ?? [];
-  const found = wanted.length === 0 ? all : all.filter(item => {
-    const text = Object.values(item).flat().filter(value => typeof value === 'string').join(' ').toLowerCase();
+  const view = views.get(list);
+  if (!view) {
+    return { shown: all, note: '' };
+  }
+  const wanted = document.getElementById(`${list}-filter`).value.toLowerCase().split(/\s+/).filter(Boolean);
+  const found = all.filter(item => {
+    const text = wanted.length === 0 ? '' : Object.values(item).flat().filter(value => typeof value === 'string').join(' ').toLowerCase();
     return wanted.every(word => text.includes(word));
   });
+  const { field, isReversed } = view.order;
+  if (field) {
+    found.sort((a, b) => (isReversed ? -1 : 1) * COLLATOR.compare(a[field] ?? '', b[field] ?? ''));
+  }
+  view.more.hidden = found.length <= view.limit;
   const matches = wanted.length === 0 ? '' : `The filter matches ${found.length.toLocaleString()} of ${all.length.toLocaleString()}. `;
-  const cut = found.length <= ROWS_MAX ? '' : `The first ${ROWS_MAX} of ${found.length.toLocaleString()} are shown.`;
-  return { shown: found.slice(0, ROWS_MAX), note: matches + cut };
+  const cut = view.more.hidden ? '' : `The first ${view.limit.toLocaleString()} of ${found.length.toLocaleString()} are shown.`;
+  return { shown: found.slice(0, view.limit), note: matches + cut };
 }
 
 /** Brings the rows of a table body into the order of the keys, making and removing what must be. */
