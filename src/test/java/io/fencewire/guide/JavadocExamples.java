@@ -7,6 +7,8 @@ import io.fencewire.Node;
 import io.fencewire.Preset;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -23,11 +25,13 @@ import io.fencewire.api.Presence;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.RequestDeadline;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.api.Topics;
 import io.fencewire.api.Work;
+import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -62,6 +66,28 @@ abstract class JavadocExamples {
     Node node = Fencewire.start(vertx, options).await();
     Runtime.getRuntime().addShutdownHook(new Thread(node::closeAndWait));
     log(node.identity() + " listens at " + node.address());
+  }
+
+  void deviceQuery(PeerNetwork network) {
+    network
+        .devices(new DeviceQuery().setStates(DeviceState.SILENT))
+        .onSuccess(
+            page -> page.devices().forEach(device -> log(device.name() + ": " + device.summary())));
+  }
+
+  void directRequestOptions(PeerNetwork network) {
+    DirectRequestOptions options = new DirectRequestOptions().setTimeout(Duration.ofSeconds(3));
+    network
+        .requestMember("station-17", "doors", Buffer.buffer("open"), options)
+        .onFailure(problem -> log("failed: " + problem));
+  }
+
+  void requestDeadline(PeerNetwork network) {
+    network.handle("doors", request -> {
+      Duration left =
+          RequestDeadline.current().map(RequestDeadline::remaining).orElse(Duration.ofSeconds(5));
+      return Future.succeededFuture(Buffer.buffer("the motor has " + left.toMillis() + " ms"));
+    });
   }
 
   void peerNetwork(Vertx vertx) {

@@ -12,8 +12,8 @@ import io.fencewire.Node;
 import io.fencewire.PortAllocator;
 import io.fencewire.Preset;
 import io.fencewire.api.Codec;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PermissionDeniedException;
@@ -24,7 +24,6 @@ import io.fencewire.api.Work;
 import io.fencewire.peer.Judgement;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -141,10 +140,8 @@ class MessagingGuidesTest {
         .isInstanceOf(PermissionDeniedException.class)
         .hasMessageContaining("may not read");
 
-    Promise<Message<JsonObject>> order = Promise.promise();
-    backend.topic("orders", Codec.json()).replay().handler(order::tryComplete);
     await(answerStatus(device));
-    askStatus(backend, await(order.future()));
+    askStatus(backend);
     prints("{\"printer\":\"ok\"}");
   }
 
@@ -171,11 +168,12 @@ class MessagingGuidesTest {
         4, request -> Future.succeededFuture(JsonObject.of(request.getString("part"), "ok")));
   }
 
-  private static void askStatus(PeerNetwork network, Message<JsonObject> order) {
+  private static void askStatus(PeerNetwork network) {
     Work<JsonObject, JsonObject> status =
         network.topic("status", Codec.json()).answeredBy(Codec.json());
+    DirectRequestOptions options = new DirectRequestOptions().setTimeout(Duration.ofSeconds(20));
     status
-        .request(order.author(), JsonObject.of("part", "printer"), Duration.ofSeconds(20))
+        .requestMember("device-1", JsonObject.of("part", "printer"), options)
         .onSuccess(reply -> System.out.println(reply))
         .onFailure(problem -> System.out.println("failed: " + problem.getMessage()));
   }
