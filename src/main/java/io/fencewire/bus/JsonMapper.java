@@ -56,7 +56,7 @@ public final class JsonMapper {
           .put("topic", asked.topic())
           .put("call", HexFormat.of().toHexDigits(asked.call()));
       if (asked.remainingMillis() > 0) {
-        request.put("remainingMillis", asked.remainingMillis());
+        request.put(JsonDeadlineInterceptor.FIELD, asked.remainingMillis());
       }
       byte[] body = asked.body().toArray();
       return withHeaders(

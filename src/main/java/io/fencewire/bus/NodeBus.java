@@ -374,15 +374,16 @@ public final class NodeBus {
   }
 
   private Future<Handled> askInJson(DirectMessage.Asked asked, long timeoutMillis) {
-    if (RequestDeadlineFormat.timeoutMillis(asked.body())
-        > 0) { // it comes back without the mark, unless it is late
+    // A request with a deadline comes back here without its mark, unless it is late.
+    if (RequestDeadlineFormat.timeoutMillis(asked.body()) > 0) {
       return askNear(addresses.deadlines(), asked, timeoutMillis, Handled.class);
     }
-    return askInJson(
-        addresses.jsonHandler(asked.topic()),
-        asked,
-        new DeliveryOptions(json).setSendTimeout(timeoutMillis),
-        JsonMapper::handled);
+    DeliveryOptions options = new DeliveryOptions(json).setSendTimeout(timeoutMillis);
+    Function<DeliveryOptions, Future<Handled>> request =
+        how -> askInJson(addresses.jsonHandler(asked.topic()), asked, how, JsonMapper::handled);
+    return asked.remainingMillis() == 0
+        ? request.apply(options)
+        : JsonDeadlineInterceptor.of(vertx).send(asked.remainingMillis(), options, request);
   }
 
   /** Passes a request to the JSON handler, with the longest timeout. */

@@ -353,7 +353,7 @@ final class HouseRules {
           "bus",
           "CompletionQueue DiskExecutor DownloadActivity FileService FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls StreamBridge"
-              + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets RequestForwarder"
+              + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets RequestForwarder JsonDeadlineInterceptor"
               + " RevocationRecorder RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry LocalCall LocalCallRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
