@@ -9,12 +9,16 @@ import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.Presence;
 import io.fencewire.api.RetentionFullException;
 import io.fencewire.peer.DeviceState;
+import io.fencewire.storage.file.StorageDirectory;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The device list of two hubs with presets. */
 class DeviceListTest {
@@ -237,5 +241,75 @@ class DeviceListTest {
             .cause())
         .isInstanceOf(PermissionDeniedException.class)
         .hasMessageContaining("fencewire.devices");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHubThatIsCutOffOrPausedCallsNoWorkingDeviceSilent(boolean isPaused) {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.cut(device, second, true);
+    net.start();
+    net.cut(device, second, false);
+    if (isPaused) {
+      first.freeze(150 * ReplicaNetwork.SECOND);
+      net.run(150);
+    } else {
+      net.fleet.hosts.stream()
+          .filter(host -> !host.equals(first))
+          .forEach(host -> net.cut(first, host, true));
+    }
+    for (int turn = 0; turn < 300; turn++) {
+      assertThat(row(first, device).state())
+          .as("after %d s", turn)
+          .isNotEqualTo(DeviceState.SILENT);
+      net.run(1);
+    }
+    assertThat(row(second, device).state()).isEqualTo(DeviceState.ONLINE);
+  }
+
+  @Test
+  void aDeviceThatDiesWhileTheOtherHubIsDownIsSilent() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    second.kill(true);
+    net.run(200);
+    device.kill(true);
+    expect(90, first, device, DeviceState.SILENT);
+  }
+
+  @Test
+  void aHubWhoseClockHasGoneBackTakesTheAgesOfTheOtherHub() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    device.stop(() -> {});
+    net.run(30);
+    first.kill(false);
+    net.run(1_000);
+    first.skewClock(-86_400_000L);
+    first.start();
+    net.run(30);
+    assertThat(row(first, device).sinceLastSeen().orElseThrow().toSeconds())
+        .isBetween(1_050L, 1_070L);
+  }
+
+  @Test
+  void aHubsFirstListHasTheAuthorsOfItsStoredMessages() throws IOException {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.send(device, PresetTopic.ORDERS);
+    net.run(5);
+    device.kill(true);
+    net.run(600);
+    for (PresetHost hub : net.hubs) {
+      hub.kill(false);
+      try (StorageDirectory directory = hub.disk.folder.mount()) {
+        directory.delete("devices.state");
+      }
+    }
+    net.hubs.forEach(PresetHost::start);
+    net.run(30);
+    assertThat(row(first, device).identity()).contains(device.id());
+    assertThat(row(first, device).sinceLastMessage().orElseThrow().toSeconds())
+        .isBetween(630L, 640L);
   }
 }

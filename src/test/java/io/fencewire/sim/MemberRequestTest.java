@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.FencewireFailure;
 import io.fencewire.api.PeerException;
+import io.fencewire.bus.BusAddresses;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,5 +141,22 @@ class MemberRequestTest {
     assertThat(left.stream().anyMatch(nanos -> nanos <= 0))
         .as("a handler has started late")
         .isEqualTo(!hasDeadline);
+  }
+
+  @Test
+  void aHubNamesNoNodeForAnInternalTopic() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    JsonObject query =
+        JsonObject.of("do", "locate", "member", "office", "topic", TopicMessage.OF_NODES + "reach");
+    JsonObject reply = net.call(
+            device,
+            application -> application
+                .vertx()
+                .eventBus()
+                .<JsonObject>request(new BusAddresses(device.toString()).devices(), query))
+        .result()
+        .body();
+    assertThat(reply.getString("error")).contains("internal topic");
   }
 }

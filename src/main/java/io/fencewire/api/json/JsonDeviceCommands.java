@@ -49,12 +49,16 @@ record JsonDeviceCommands(JsonPort port) {
             request.text(field, setter);
           }
         });
-    JsonObject json = port.toJson(query);
+    return ask(port.toJson(query), request);
+  }
+
+  /** The {@code scope} of a scoped token limits the members that the reply may name. */
+  private Future<JsonObject> ask(JsonObject query, JsonCommandParser request) {
     if (request.has("scope")) {
-      json.put("scope", new JsonArray(request.texts("scope", MemberPatterns::parse)));
+      query.put("scope", new JsonArray(request.texts("scope", MemberPatterns::parse)));
     }
     request.end();
-    return port.askDeviceService(json);
+    return port.askDeviceService(query);
   }
 
   /** Takes {@code last-seen} and {@code Last_Seen} too. */
@@ -78,7 +82,7 @@ record JsonDeviceCommands(JsonPort port) {
   Future<JsonObject> trace(JsonCommandParser request) {
     JsonObject query = JsonObject.of("do", "trace");
     if (request.has("id")) {
-      query.put("id", request.text("id", MessageId::parse).toString());
+      query.put("id", request.text("id", JsonDeviceCommands::messageId).toString());
     } else if (request.has("key")) {
       query.put("selector", request.selector()).put("key", request.text("key"));
     } else {
@@ -89,9 +93,16 @@ record JsonDeviceCommands(JsonPort port) {
         ? request.field(
             "readable", () -> new TopicPatterns(request.texts("readable", text -> text)))
         : null;
-    request.end();
-    return port.askDeviceService(query)
-        .map(trace -> readable == null ? trace : limit(trace, readable));
+    return ask(query, request).map(trace -> readable == null ? trace : limit(trace, readable));
+  }
+
+  private static MessageId messageId(String text) {
+    MessageId id = MessageId.parse(text);
+    if (id.number() < 1) {
+      throw new IllegalArgumentException(
+          "no message has the number " + id.number() + "; the numbers of a log begin at 1");
+    }
+    return id;
   }
 
   /** Leaves only the messages on these topics, without the rows of their authors. */

@@ -82,7 +82,7 @@ record TokenAuthorizer(ScopedToken token) {
       case "devices" ->
         adminField(command, "scope").or(() -> unless(token.seesDevices(), "see devices"));
       case "trace" ->
-        adminField(command, "readable")
+        adminField(command, "readable", "scope")
             .or(() -> unless(
                 token.seesDevices() && !token.read().patterns().isEmpty(),
                 "trace messages; that needs the rights devices and read"))
@@ -97,12 +97,11 @@ record TokenAuthorizer(ScopedToken token) {
     if (TRANSFERS.contains(verb)) {
       return command.copy().put("owner", token.hash());
     }
-    // In an open network no device has a name, so no pattern would match.
-    if (verb.equals("devices") && !token.devices().patterns().contains("*")) {
-      return command.copy().put("scope", new JsonArray(token.devices().patterns()));
+    if (verb.equals("devices")) {
+      return withScope(command);
     }
     if (verb.equals("trace")) {
-      return command.copy().put("readable", new JsonArray(token.read().patterns()));
+      return withScope(command).put("readable", new JsonArray(token.read().patterns()));
     }
     if (verb.equals("latest")) {
       return command.copy().put("isScoped", true);
@@ -110,6 +109,14 @@ record TokenAuthorizer(ScopedToken token) {
     return verb.equals("presence") && token.hasLimitedPresence()
         ? command.copy().put("members", new JsonArray(token.presenceOf().patterns()))
         : command;
+  }
+
+  /** In an open network no device has a name, so even the pattern for all names would match none. */
+  private JsonObject withScope(JsonObject command) {
+    List<String> members = token.devices().patterns();
+    return members.contains("*")
+        ? command.copy()
+        : command.copy().put("scope", new JsonArray(members));
   }
 
   /** The text of a denial. */

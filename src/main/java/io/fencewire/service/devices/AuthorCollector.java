@@ -20,10 +20,17 @@ public final class AuthorCollector {
   }
 
   /** The store has a new batch, whose signature is verified. A late upload counts for the time of its publish. */
-  public synchronized void added(Batch batch) {
+  public void added(Batch batch) {
+    // A batch with the highest age may be much older.
+    if (batch.age() < Batch.AGE_MAX) {
+      add(batch, batch.age());
+    }
+  }
+
+  synchronized void add(Batch batch, long ageMillis) {
     latest.merge(
         batch.log().author(),
-        new Sighting(batch.issuer(), batch.topic(), nanoTime.getAsLong() / 1_000_000 - batch.age()),
+        new Sighting(batch.issuer(), batch.topic(), nanoTime.getAsLong() / 1_000_000 - ageMillis),
         (known, next) -> next.publishedMillis >= known.publishedMillis ? next : known);
   }
 

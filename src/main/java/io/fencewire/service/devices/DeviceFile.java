@@ -47,6 +47,9 @@ final class DeviceFile {
       readings.clear();
       readings.add(reading);
     });
+    if (readings.stream().anyMatch(last -> wallMillis < last.wallMillis)) {
+      registry.markUndated();
+    }
     return readings.stream()
         .mapToLong(last -> last.millis + Math.max(0, wallMillis - last.wallMillis))
         .sum();
@@ -54,7 +57,12 @@ final class DeviceFile {
 
   /** Whether the next write must have all rows, of which there are so many observations. It does not block. */
   boolean needsAll(int current) {
-    return file.size() == 0 || file.needsRepair() || observations > 2L * current + SLACK;
+    return !exists() || file.needsRepair() || observations > 2L * current + SLACK;
+  }
+
+  /** Whether the list has ever been saved. It does not block. */
+  boolean exists() {
+    return file.size() > 0;
   }
 
   /** Whether damage has been found. It does not block. */

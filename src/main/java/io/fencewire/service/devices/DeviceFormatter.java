@@ -206,7 +206,7 @@ final class DeviceFormatter {
         "It was last seen " + ago(one.seenAt()) + ", but no hub has a route to it.";
       case OVERDUE ->
         "It was last seen " + ago(one.seenAt()) + ", and has missed its daily report.";
-      case JUST_LEFT, ROUTE_ENDED, TEMPORARY, NEVER_SEEN ->
+      case JUST_LEFT, UNCONFIRMED, ROUTE_ENDED, TEMPORARY, NEVER_SEEN ->
         "It left " + ago(one.routeUntil()) + ": " + ending(route) + ".";
     };
   }
@@ -226,13 +226,15 @@ final class DeviceFormatter {
                 : null;
       case JUST_LEFT ->
         "It may be changing to another hub or gateway. Look again in a few seconds.";
+      case UNCONFIRMED ->
+        "Another hub has not answered since, and may have it. Ask that hub, and check this one's network.";
       case HUB_LOST -> "Check that hub. If the device runs, it connects to another one.";
       case HUB_WITHOUT_LIST -> "Upgrade that hub, and give all hubs the same role.";
       case NO_ROUTE_KNOWN ->
         "If it is behind a gateway, the gateway's role must read all topics on which the device may publish.";
       case OVERDUE -> "Check that it runs, and that its gateway relays for it.";
       case TEMPORARY ->
-        "It is not known to keep its identity, so it may have been a command. Its row expires after a day.";
+        "It is not known to keep its identity, so it may have been a command, or a node of 0.5.0.";
       case NEVER_SEEN ->
         "Check that it has its invitation, and can reach a hub: run 'fencewire doctor' on it.";
       case ROUTE_ENDED ->

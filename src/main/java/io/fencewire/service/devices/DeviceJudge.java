@@ -131,12 +131,21 @@ final class DeviceJudge {
     List<List<DeviceObservation>> expired = new ArrayList<>();
     Map<DeviceVerdict, List<DeviceObservation>> kept = new LinkedHashMap<>();
     Map<Optional<PeerId>, Integer> sharing = new HashMap<>();
-    for (List<DeviceObservation> row : rows) {
-      DeviceVerdict verdict = judge(row);
+    List<DeviceVerdict> verdicts = rows.stream().map(this::judge).toList();
+    // Without its last row, a member would be listed as never seen.
+    Map<String, Long> lastSeen = new HashMap<>();
+    verdicts.stream()
+        .filter(one -> !one.member().name().isEmpty() && isMember(one))
+        .forEach(one -> lastSeen.merge(one.member().name(), one.seenAt(), Math::max));
+    for (int index = 0; index < rows.size(); index++) {
+      List<DeviceObservation> row = rows.get(index);
+      DeviceVerdict verdict = verdicts.get(index);
       boolean isOld = !verdict.hasRoute()
           && now - Math.max(verdict.seenAt(), verdict.routeUntil()) > TEMPORARY_MILLIS;
-      if (verdict.member().state() == MemberState.REMOVED
-          || (isOld && (verdict.cause() == Cause.TEMPORARY || !isMember(verdict)))) {
+      boolean isSpare = !isMember(verdict)
+          || (verdict.cause() == Cause.TEMPORARY
+              && verdict.seenAt() < lastSeen.getOrDefault(verdict.member().name(), Long.MAX_VALUE));
+      if (verdict.member().state() == MemberState.REMOVED || (isOld && isSpare)) {
         expired.add(row);
       } else if (rows.size() > rowsMax) {
         kept.put(verdict, row);
@@ -223,7 +232,16 @@ final class DeviceJudge {
         || last.route().reason() == CloseReason.ROTATION) {
       return seenAt < now - OVERDUE_MILLIS ? Cause.OVERDUE : Cause.NO_ROUTE_KNOWN;
     }
-    return Cause.ROUTE_ENDED;
+    return isUnconfirmed(last) ? Cause.UNCONFIRMED : Cause.ROUTE_ENDED;
+  }
+
+  /** A hub that is cut off or paused loses its devices together with the other hubs, to which those devices move. */
+  private boolean isUnconfirmed(DeviceObservation last) {
+    return last.observer().equals(self)
+        && last.route().reason() != CloseReason.SHUTDOWN
+        && hubs.stream()
+            .anyMatch(hub -> hub.toldVersion() < last.version()
+                && (hub.phase() != Phase.UNREACHABLE || hub.since() > until(last) - CHANGE_MILLIS));
   }
 
   /** Whether a device that was at this hub may still be there, or be about to return. */

@@ -63,6 +63,8 @@ final class DeviceListService implements PeerRecorder.Listener {
   private final RuntimeEnvironment environment;
   private final DiskExecutor disk;
   private final DeviceFile file;
+  private final DiskJournal journal;
+
   private final DeviceRegistry registry;
   private final RouteObserver routes;
   private final DeviceSync sync;
@@ -94,6 +96,7 @@ final class DeviceListService implements PeerRecorder.Listener {
     this.environment = RuntimeEnvironment.of(vertx);
     this.disk = new DiskExecutor(vertx);
     this.file = new DeviceFile(journal.disk(), journal.guard());
+    this.journal = journal;
     this.registry = new DeviceRegistry(
         new Observer(settings.self(), environment.random().nextLong()), (int) Math.max(
             1_024, Math.min(ROWS_MAX, RuntimeEnvironment.heapBytes(vertx) / HEAP_BYTES_PER_ROW)));
@@ -109,11 +112,29 @@ final class DeviceListService implements PeerRecorder.Listener {
           startedAt = time;
           savedAt = time;
           savedVersion = registry.version();
+          saving = file.exists() ? saving : addStoredAuthors();
           recorder.add(vertx, this);
           vertx.setPeriodic(TICK_MILLIS, timer -> tick());
           poll();
           return null;
         });
+  }
+
+  /** After an upgrade, the store knows devices that are off. The first save waits for this, so an interrupted read is repeated. */
+  private Future<?> addStoredAuthors() {
+    return disk.executeBlocking(
+            () -> {
+              new MessageFinder(journal, environment.nanoTime())
+                  .readLastBatches(journal.logs(), last -> authors.add(last.batch(), last.age()));
+              return null;
+            },
+            false)
+        .onComplete(
+            read -> takeMessages(),
+            problem -> LOG.warn(
+                "{}: the device list may lack the devices that were off before this hub kept one, because it can't read their messages",
+                bus.addresses().node(),
+                problem));
   }
 
   /** A disk that hangs must not hold up the node's stop. */

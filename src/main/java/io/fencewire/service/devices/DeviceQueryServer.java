@@ -14,6 +14,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.devices.DeviceCodec.Pull;
 import io.fencewire.service.devices.DeviceObservation.Dismissal;
@@ -139,8 +140,12 @@ final class DeviceQueryServer {
         .compose(issuer -> {
           Authorizer policy = list.judge().policy();
           String denial = switch (verb) {
+            // Each role may request the internal topics, so they would reveal every member.
             case "locate" ->
-              policy.denial(from, issuer.orElse(null), Right.REQUEST, query.getString("topic"));
+              TopicMessage.isInternal(query.getString("topic"))
+                  ? "no member is looked up for an internal topic"
+                  : policy.denial(
+                      from, issuer.orElse(null), Right.REQUEST, query.getString("topic"));
             case "devices" ->
               isHub
                   ? null

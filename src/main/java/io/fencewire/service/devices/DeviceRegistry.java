@@ -46,6 +46,8 @@ final class DeviceRegistry {
   private final Map<Long, Long> aliveAt = new BoundedMap<>(ENDED_MAX, true);
   private long version;
   private long refused;
+  // The changes up to this version are from a file, and too young by a downtime that is unknown.
+  private long undatedVersion;
 
   /** The rows at one moment. */
   record Snapshot(List<List<DeviceObservation>> rows, Map<Long, Long> aliveAt, long version) {}
@@ -173,6 +175,11 @@ final class DeviceRegistry {
     merge(saved, true);
   }
 
+  /** The wall clock has gone back since the file was saved, so the copies of other hubs have better times. */
+  void markUndated() {
+    undatedVersion = version;
+  }
+
   private void merge(DeviceObservation copy, boolean isOriginal) {
     DeviceObservation known = find(row(copy.device()), copy.kind(), copy.observer());
     long later =
@@ -180,7 +187,8 @@ final class DeviceRegistry {
     if (known == null
         || copy.number() > known.number()
         || (copy.number() == known.number()
-            && (isOriginal ? Math.abs(later) : later) > CLOCK_ERROR_MILLIS)) {
+            && (isOriginal || known.version() <= undatedVersion ? Math.abs(later) : later)
+                > CLOCK_ERROR_MILLIS)) {
       put(copy.with(copy.number(), copy.at(), version + 1));
     }
   }

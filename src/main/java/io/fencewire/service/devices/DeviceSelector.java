@@ -68,7 +68,7 @@ final class DeviceSelector {
         .collect(Collectors.toSet());
     this.members =
         query.containsKey("members") ? new MemberPatterns(texts(query, "members")) : null;
-    this.scope = query.containsKey("scope") ? new MemberPatterns(texts(query, "scope")) : null;
+    this.scope = scopeOf(query);
     this.role = query.getString("role", "");
     this.device = query.getString("device", "");
     this.words = Pattern.compile("\\s+")
@@ -83,6 +83,11 @@ final class DeviceSelector {
         query.getBoolean("descending", false) ? Key.ASCENDING.reversed() : Key.ASCENDING;
     this.after = query.containsKey("after") ? Key.parse(query.getString("after")) : null;
     this.most = Math.max(1, Math.min(DeviceQuery.PAGE_MAX, query.getInteger("most", 1)));
+  }
+
+  /** The members that the reader of a query may see; null for all. */
+  static @Nullable MemberPatterns scopeOf(JsonObject query) {
+    return query.containsKey("scope") ? new MemberPatterns(texts(query, "scope")) : null;
   }
 
   private static List<String> texts(JsonObject query, String field) {

@@ -137,18 +137,20 @@ final class DeviceSync {
     return pullers.containsKey(new Source(peer, ""));
   }
 
-  /** The other hubs, and the JVMs of this one that have a list. */
+  /** The other hubs, and the JVMs of this one that may have a list. */
   List<Source> sources() {
     return pullers.values().stream()
-        .filter(one -> one.source.jvm.isEmpty() || one.state.standing().phase() == Phase.CURRENT)
+        .filter(
+            one -> one.source.jvm.isEmpty() || one.state.standing().phase() != Phase.WITHOUT_LIST)
         .map(one -> one.source)
         .toList();
   }
 
   /** Another JVM of this hub sees the same connections, so only its observations matter, and not its absence. */
   List<HubStanding> standings() {
-    return sources().stream()
-        .map(source -> Objects.requireNonNull(pullers.get(source)).state.standing())
+    return pullers.values().stream()
+        .filter(one -> one.source.jvm.isEmpty() || one.state.standing().phase() == Phase.CURRENT)
+        .map(one -> one.state.standing())
         .toList();
   }
 

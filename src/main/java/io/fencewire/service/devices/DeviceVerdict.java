@@ -36,6 +36,8 @@ record DeviceVerdict(
     JUST_LEFT(DeviceState.UNKNOWN),
     /** Its hub does not answer, or has just restarted. */
     HUB_LOST(DeviceState.UNKNOWN),
+    /** This hub has lost it, and another that may have it has not answered since. */
+    UNCONFIRMED(DeviceState.UNKNOWN),
     /** A hub keeps no list, and may have it. */
     HUB_WITHOUT_LIST(DeviceState.UNKNOWN),
     /** It has lately reached the hubs by a way that they can't watch. */

@@ -30,12 +30,12 @@ final class HubPullState {
   private long notBefore = Long.MIN_VALUE;
   private long idleUntil = Long.MIN_VALUE;
   private long retryMillis = PAUSE_MILLIS;
-  private long toldVersion;
 
   HubPullState(PeerId hub, DeviceRegistry registry) {
     this.hub = hub;
     this.registry = registry;
-    this.standing = new HubStanding(hub, Phase.UNREACHABLE, 0, 0, "it has not answered yet");
+    this.standing =
+        new HubStanding(hub, Phase.UNREACHABLE, 0, Long.MIN_VALUE, 0, "it has not answered yet");
   }
 
   HubStanding standing() {
@@ -46,7 +46,7 @@ final class HubPullState {
   boolean isDue(long now) {
     return now >= notBefore
         && (now >= idleUntil
-            || (standing.phase() == Phase.CURRENT && registry.version() > toldVersion));
+            || (standing.phase() == Phase.CURRENT && registry.version() > standing.toldVersion()));
   }
 
   Pull next(boolean isUrgent) {
@@ -71,17 +71,27 @@ final class HubPullState {
     boolean wasCurrent =
         standing.phase() == Phase.CURRENT && pull.cursors().containsKey(page.epoch());
     standing = page.isLast() || wasCurrent
-        ? new HubStanding(hub, Phase.CURRENT, page.epoch(), wasCurrent ? standing.since() : now, "")
-        : new HubStanding(hub, Phase.COPYING, page.epoch(), now, "its list is being copied");
-    toldVersion = pull.version();
+        ? new HubStanding(
+            hub,
+            Phase.CURRENT,
+            page.epoch(),
+            wasCurrent ? standing.since() : now,
+            page.isLast() ? pull.version() : standing.toldVersion(),
+            "")
+        : new HubStanding(
+            hub,
+            Phase.COPYING,
+            page.epoch(),
+            now,
+            standing.toldVersion(),
+            "its list is being copied");
     retryMillis = PAUSE_MILLIS;
     notBefore = page.isLast() ? now + PAUSE_MILLIS : now;
     idleUntil = page.isLast() ? Math.min(idleUntil, now + IDLE_MILLIS) : now;
   }
 
   void failed(String problem, boolean keepsNoList, long now) {
-    standing = new HubStanding(
-        hub, keepsNoList ? Phase.WITHOUT_LIST : Phase.UNREACHABLE, standing.epoch(), now, problem);
+    lose(keepsNoList ? Phase.WITHOUT_LIST : Phase.UNREACHABLE, problem, now);
     // A hub that has just started refuses until it knows this one, so each cause gets the same
     // backoff.
     notBefore = now + retryMillis;
@@ -106,10 +116,19 @@ final class HubPullState {
 
   void disconnected(long now) {
     if (standing.phase() != Phase.UNREACHABLE) {
-      standing = new HubStanding(
-          hub, Phase.UNREACHABLE, standing.epoch(), now, "its connection has ended");
+      lose(Phase.UNREACHABLE, "its connection has ended", now);
       idleUntil = now;
     }
+  }
+
+  private void lose(Phase phase, String problem, long now) {
+    standing = new HubStanding(
+        hub,
+        phase,
+        standing.epoch(),
+        standing.phase() == phase ? standing.since() : now,
+        standing.toldVersion(),
+        problem);
   }
 
   /** The hub is no longer one of this network. */

@@ -6,10 +6,12 @@ import io.fencewire.peer.PeerId;
  * What this hub knows of another one's list.
  *
  * @param epoch that of the process which has last answered
- * @param since when it began to answer
+ * @param since when it began to answer, or else when it ceased to
+ * @param toldVersion it has answered since this hub's own list had this version
  * @param problem why it does not answer; empty if it does
  */
-record HubStanding(PeerId hub, Phase phase, long epoch, long since, String problem) {
+record HubStanding(
+    PeerId hub, Phase phase, long epoch, long since, long toldVersion, String problem) {
   /** How far its observations can be relied on. */
   enum Phase {
     /** It has not answered since the start, or since its connection or a pull failed. */

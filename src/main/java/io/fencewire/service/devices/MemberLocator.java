@@ -23,6 +23,9 @@ final class MemberLocator {
 
   private static final int NODES_MAX = 3;
 
+  /** Each lookup judges all nodes of a name, on the event loop. */
+  private static final int SHARING_MAX = 4_096;
+
   private final Vertx vertx;
   private final DeviceListService list;
   private final Function<DeviceJudge, DeviceFormatter> formatters;
@@ -60,6 +63,17 @@ final class MemberLocator {
     if (entries.isEmpty()) {
       return nowhere("the network has no member of that name");
     }
+    if (entries.stream()
+            .mapToLong(entry -> list.registry().devicesOf(entry.key()).size())
+            .sum()
+        > SHARING_MAX) {
+      return JsonObject.of(
+          "error",
+          "more than " + SHARING_MAX + " nodes share the name '" + member
+              + "'; send the request to an identity",
+          "isDenied",
+          true);
+    }
     List<DeviceVerdict> nodes = entries.stream()
         .flatMap(entry -> entry.isInvitation()
             ? list.registry().devicesOf(entry.key()).stream()
@@ -87,7 +101,7 @@ final class MemberLocator {
           ? found(announced, false)
           : nowhere(
                   entries.stream().anyMatch(entry -> entry.member().isActive())
-                      ? "no hub has seen it"
+                      ? "no hub has seen it. A node of 0.5.0 behind a gateway is seen with its first message"
                       : "the owner has suspended or removed it")
               .put("isSure", isCurrent && judge.knowsAllHubs());
     }

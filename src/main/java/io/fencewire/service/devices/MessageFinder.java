@@ -3,6 +3,7 @@ package io.fencewire.service.devices;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
@@ -11,14 +12,17 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds stored messages for a trace. It blocks. */
+/** Finds stored messages, for a trace and for a hub's first device list. It blocks. */
 final class MessageFinder {
   /** A search by key ends at the first of these limits. */
   private static final long BYTES_MAX = 256L << 20;
@@ -91,13 +95,30 @@ final class MessageFinder {
   /** The topic of a log, if any of its batches is left. */
   @Nullable
   String topicOf(LogId log) throws IOException {
+    StoredBatch last = lastBatch(log);
+    return last == null ? null : last.batch().topic();
+  }
+
+  private @Nullable StoredBatch lastBatch(LogId log) throws IOException {
     long last = store.storedBatches(log).last();
-    return (last > 0
-            ? store.read(List.of(new LogRange(log, last, last)), READ_BYTES).stream()
-            : Stream.ofNullable(store.end(log)))
-        .map(stored -> stored.batch().topic())
-        .findFirst()
-        .orElse(null);
+    return last > 0
+        ? store.read(List.of(new LogRange(log, last, last)), READ_BYTES).stream()
+            .findFirst()
+            .orElse(null)
+        : store.end(log);
+  }
+
+  /** Passes on the last batch of each of these logs that is of its author's latest start. */
+  void readLastBatches(List<LogId> logs, Consumer<StoredBatch> reader) throws IOException {
+    Map<PeerId, Long> starts = new HashMap<>();
+    logs.forEach(log -> starts.merge(log.author(), LogRunNumber.start(log), Math::max));
+    for (LogId log : logs) {
+      StoredBatch last =
+          Objects.equals(starts.get(log.author()), LogRunNumber.start(log)) ? lastBatch(log) : null;
+      if (last != null) {
+        reader.accept(last);
+      }
+    }
   }
 
   /** Reads the logs backwards and in turns, so that the newest messages of all authors come first. */

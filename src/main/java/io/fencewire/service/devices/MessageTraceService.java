@@ -16,6 +16,7 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.policy.MemberPatterns;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -78,6 +79,9 @@ final class MessageTraceService {
 
   /** Traces the message with an {@code id}, or the newest with a {@code selector} and a {@code key}. */
   Future<JsonObject> trace(JsonObject query) {
+    MemberPatterns scope = DeviceSelector.scopeOf(query);
+    Function<PeerId, String> shown =
+        names.andThen(name -> scope == null || scope.matches(name) ? name : "");
     Future<List<HubAnswer>> searches = query.containsKey("id")
         ? Future.succeededFuture(List.of())
         : askAll(query.copy().put("do", "search"));
@@ -87,7 +91,7 @@ final class MessageTraceService {
       return (ids.isEmpty()
               ? Future.succeededFuture(List.<HubAnswer>of())
               : askAll(JsonObject.of("do", "inspect", "ids", new JsonArray(ids))))
-          .map(inspected -> new TraceJudge(names, devices).combine(ids, searched, inspected));
+          .map(inspected -> new TraceJudge(shown, devices).combine(ids, searched, inspected));
     });
   }
 

@@ -7,11 +7,13 @@ final class ReportSchedule {
   static final long PAUSE_MILLIS = 60_000;
   static final long DAY_MILLIS = 24 * 3_600_000L;
   private static final long RETRY_MIN_MILLIS = 2_000;
+  private static final long UNLISTED_MAX_MILLIS = 3_600_000;
 
   private @Nullable DeviceReport confirmed;
   private long confirmedAt;
   private long notBefore = Long.MIN_VALUE;
   private long retryMillis = RETRY_MIN_MILLIS;
+  private long repeatMillis = DAY_MILLIS;
 
   /** The device has a new uplink, whose hub may know nothing of it. */
   void connected() {
@@ -25,11 +27,22 @@ final class ReportSchedule {
 
   boolean isDue(DeviceReport present, long now) {
     return mayReport(now)
-        && (confirmed == null || present.isNewsAfter(confirmed) || now - confirmedAt >= DAY_MILLIS);
+        && (confirmed == null
+            || present.isNewsAfter(confirmed)
+            || now - confirmedAt >= repeatMillis);
   }
 
-  /** A hub has the report, or no hub keeps a list. */
+  /** No hub keeps a list. Behind a gateway, the device would not notice their upgrade, so it tries again with a backoff. */
+  void refused(DeviceReport report, long now) {
+    long backoff =
+        repeatMillis == DAY_MILLIS ? PAUSE_MILLIS : Math.min(UNLISTED_MAX_MILLIS, 2 * repeatMillis);
+    sent(report, now);
+    repeatMillis = backoff;
+  }
+
+  /** A hub has the report. */
   void sent(DeviceReport report, long now) {
+    repeatMillis = DAY_MILLIS;
     confirmed = report;
     confirmedAt = now;
     notBefore = now + PAUSE_MILLIS;

@@ -99,7 +99,11 @@ final class StatusReporter {
   private Future<Void> send(DeviceReport report) {
     long before = connections;
     return hubs.ask(Buffer.buffer(DeviceCodec.encode(report)), TIMEOUT).map(reply -> {
-      schedule.sent(report, now());
+      if (reply.isPresent()) {
+        schedule.sent(report, now());
+      } else {
+        schedule.refused(report, now());
+      }
       if (connections != before) {
         schedule.connected();
       }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Combines what the hubs have said of some messages. What they have not shown is unknown. docs/reference/devices.md has the fields. */
 final class TraceJudge {
+  /** A hub in a cluster has the first of these states that one of its JVMs has. */
+  private static final List<String> COPY_STATES =
+      List.of("stored", "not_fsynced", "unknown", "evicted", "missing");
+
   private final Function<PeerId, String> names;
   private final Function<PeerId, @Nullable JsonObject> devices;
 
@@ -116,11 +121,11 @@ final class TraceJudge {
       JsonObject copy = hub(answer.hub)
           .put("state", seen == null ? "unknown" : seen.getString("copy"))
           .put("problem", answer.error());
-      // A hub in a cluster has the message if one of its JVMs has it.
       copies.merge(
           answer.hub,
           copy,
-          (one, other) -> other.getString("state").equals("stored") ? other : one);
+          BinaryOperator.minBy(
+              Comparator.comparingInt(one -> COPY_STATES.indexOf(one.getString("state")))));
       if (seen != null) {
         facts.add(seen);
         objects(seen, "groups")

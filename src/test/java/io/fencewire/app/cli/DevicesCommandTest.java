@@ -9,6 +9,7 @@ import io.fencewire.FleetFixture;
 import io.fencewire.Node;
 import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.DeviceStatus;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PermissionDeniedException;
@@ -27,8 +28,11 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -145,6 +149,7 @@ class DevicesCommandTest {
     assertThat(run("devices", "--limit", "5000").err()).contains("1 to 1000");
     assertThat(run("trace", "--key", "A").err()).contains("--topic");
     assertThat(run("trace", "12").err()).contains("is not a message id");
+    assertThat(run("trace", new MessageId(order.log(), 0).toString()).err()).contains("begin at 1");
   }
 
   @Test
@@ -172,6 +177,14 @@ class DevicesCommandTest {
     assertThat(runAs(south, "trace", order.toString()).out()).startsWith("No message was found.");
     assertThat(runAs(south, "trace", "--pattern", "orders/*", "--key", "A 1&2").err())
         .contains("may not read all topics");
+    assertThat(runAs(
+                token("reads-all", "--devices", "south-*", "--read", "orders/*"),
+                "trace",
+                order.toString(),
+                "--json")
+            .out())
+        .contains("stored")
+        .doesNotContain("hub-2", "\"north-1\"");
     assertThat(runAs(token("all", "--devices", "*"), "devices", "north-2", "--dismiss")
             .err())
         .contains("needs the admin token");
@@ -226,5 +239,32 @@ class DevicesCommandTest {
     await(consumer.unregister());
     assertThatThrownBy(() -> await(commands.execute(request.put("deadline", true))))
         .hasMessageContaining("NO_HANDLER");
+  }
+
+  @Test
+  void aJsonConsumerDoesNotGetARequestWhoseDeadlineHasPassedInItsQueue() {
+    List<String> started = new CopyOnWriteArrayList<>();
+    MessageConsumer<JsonObject> consumer = fleet
+        .vertx
+        .eventBus()
+        .consumer(new BusAddresses("south-1").jsonHandler("doors"), asked -> {
+          started.add(asked.body().getString("text"));
+          asked.reply(JsonObject.of("text", "done"));
+        });
+    Function<String, Future<Buffer>> request = text -> backend
+        .network()
+        .requestMember(
+            "south-1",
+            "doors",
+            Buffer.buffer(text),
+            new DirectRequestOptions()
+                .setTimeout(Duration.ofSeconds(text.equals("late") ? 2 : 20)));
+    await(request.apply("first"));
+    consumer.pause();
+    assertThatThrownBy(() -> await(request.apply("late"))).hasMessageContaining("TIMEOUT");
+    consumer.resume();
+    await(request.apply("last"));
+    await(consumer.unregister());
+    assertThat(started).containsExactly("first", "last");
   }
 }

@@ -8,6 +8,8 @@ import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DeviceState;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Authorizer;
@@ -31,6 +33,7 @@ import io.fencewire.service.devices.DeviceObservation.Route;
 import io.fencewire.service.devices.HubStanding.Phase;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,7 +101,7 @@ class DeviceRegistryTest {
   }
 
   private static HubStanding standing(int number, Phase phase) {
-    return new HubStanding(id(number), phase, number, -HOUR, "");
+    return new HubStanding(id(number), phase, number, -HOUR, Long.MAX_VALUE, "");
   }
 
   @Test
@@ -153,7 +156,7 @@ class DeviceRegistryTest {
     DeviceVerdict lost = verdict(hub, 2 * HOUR, standing(2, Phase.UNREACHABLE));
     assertThat(lost.state()).isEqualTo(DeviceState.UNKNOWN);
     assertThat(lost.seenAt()).isEqualTo(HOUR);
-    assertThat(verdict(hub, 2 * HOUR, new HubStanding(id(2), Phase.CURRENT, 7, HOUR, ""))
+    assertThat(verdict(hub, 2 * HOUR, new HubStanding(id(2), Phase.CURRENT, 7, HOUR, 0, ""))
             .state())
         .as("after its restart")
         .isEqualTo(DeviceState.SILENT);
@@ -346,5 +349,63 @@ class DeviceRegistryTest {
           .doesNotThrowAnyException();
     }
     assertThat(refused).isPositive();
+  }
+
+  @Test
+  void aDeviceTriesAgainWithABackoffWhileNoHubKeepsAList() {
+    ReportSchedule schedule = new ReportSchedule();
+    List<Long> minutes = new ArrayList<>();
+    for (long minute = 0; minute < 200; minute++) {
+      if (schedule.isDue(LASTING, minute * 60_000)) {
+        minutes.add(minute);
+        schedule.refused(LASTING, minute * 60_000);
+      }
+    }
+    assertThat(minutes).containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 123L, 183L);
+    schedule.sent(LASTING, 4 * HOUR);
+    assertThat(schedule.isDue(LASTING, 27 * HOUR)).isFalse();
+  }
+
+  @Test
+  void theLatestRowOfAMemberDoesNotExpire() {
+    SigningIdentity root = Ed25519Identity.fromSeed(id(7).toBytes());
+    SigningIdentity owner = Ed25519Identity.fromSeed(id(8).toBytes());
+    PrivateNetwork network = new PrivateNetwork("sites", root.peerId());
+    PolicyState state = new PolicyState(
+        network,
+        new MemberNode(id(1), MemberCertificate.NONE, true),
+        PolicyVersion.NONE,
+        root::verify);
+    state.adopt(
+        PolicyEditor.first(network, root, owner.peerId())
+            .add(id(50), true, "till", "member")
+            .sign(owner),
+        List.of());
+    hub.observeMessage(id(102), id(50), 0, "orders");
+    hub.observeMessage(DEVICE, id(50), HOUR, "orders");
+
+    DeviceJudge judge =
+        new DeviceJudge(hub.self(), 0, List.of(), Map.of(), state.current(), List.of(), 100 * HOUR);
+    assertThat(judge.sweep(hub.snapshot().rows(), 10).expired()).containsExactly(hub.row(id(102)));
+  }
+
+  @Test
+  void aJvmThatDoesNotAnswerMakesItsHubsCopyUnknown() {
+    String id = new MessageId(new LogId(DEVICE, 1), 1).toString();
+    List<TraceJudge.HubAnswer> jvms = Stream.of(
+            JsonObject.of("messages", JsonArray.of(JsonObject.of("id", id, "copy", "missing"))),
+            JsonObject.of("error", "it did not answer"))
+        .map(reply -> new TraceJudge.HubAnswer(id(1), reply))
+        .toList();
+
+    JsonObject trace =
+        new TraceJudge(node -> "", node -> null).combine(List.of(id), List.of(), jvms);
+    assertThat(trace
+            .getJsonArray("messages")
+            .getJsonObject(0)
+            .getJsonArray("hubs")
+            .getJsonObject(0)
+            .getString("state"))
+        .isEqualTo("unknown");
   }
 }
