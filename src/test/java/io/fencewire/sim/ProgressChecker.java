@@ -151,9 +151,13 @@ final class ProgressChecker {
   }
 
   private boolean isAvailable(Publication item, List<PresetHost> hubs) {
-    return hubs.stream()
-        .anyMatch(hub -> hub.disk.hasReference(item)
-            || (item.author.disk.hasReference(item) && fleet.reaches(item.author, hub)));
+    // A file's reference may reach the hubs just before its author stops, and its content not.
+    boolean isOnlyAtAbsentAuthor = item.author.disk.has(item)
+        && hubs.stream().noneMatch(hub -> hub.disk.has(item) || fleet.reaches(item.author, hub));
+    return !isOnlyAtAbsentAuthor
+        && hubs.stream()
+            .anyMatch(hub -> hub.disk.hasReference(item)
+                || (item.author.disk.hasReference(item) && fleet.reaches(item.author, hub)));
   }
 
   /**
