@@ -309,7 +309,9 @@ class DeviceListTest {
     net.hubs.forEach(PresetHost::start);
     net.run(30);
     assertThat(row(first, device).identity()).contains(device.id());
+    assertThat(row(first, device).state()).isEqualTo(DeviceState.UNKNOWN);
     assertThat(row(first, device).sinceLastMessage().orElseThrow().toSeconds())
         .isBetween(630L, 640L);
+    expect(120, first, device, DeviceState.SILENT);
   }
 }

@@ -8,6 +8,7 @@ import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -113,6 +114,13 @@ class MessageTraceTest {
         net.hubs.get(0), JsonObject.of("do", "discard", "group", "billing", "id", id.toString()));
     net.run(5);
     assertState(id, "discarded", "an operator");
+
+    MessageId later = publish("A-2", false);
+    net.run(5);
+    execute(
+        net.hubs.get(0), JsonObject.of("do", "seek", "group", "billing", "to", later.toString()));
+    net.run(10);
+    assertState(id, "unknown", "a seek has moved it");
   }
 
   @Test
@@ -144,5 +152,22 @@ class MessageTraceTest {
             .getJsonObject(1)
             .getBoolean("isComplete"))
         .isFalse();
+  }
+
+  @Test
+  void aSearchThatNoHubHasMadeFails() {
+    net.start();
+    net.hubs.get(1).kill(false);
+    net.hubs.get(0).hangDisk(true);
+    JsonObject search = JsonObject.of("do", "trace", "pattern", "orders/*", "key", "A-1");
+    List<Future<JsonObject>> traces = new ArrayList<>();
+    net.hubs
+        .get(0)
+        .onApplication(application -> IntStream.range(0, 12)
+            .forEach(i -> traces.add(new JsonCommands(application.peers).execute(search))));
+    net.run(15);
+    assertThat(traces.get(11).cause())
+        .hasMessageContaining("no hub has searched")
+        .hasMessageContaining("limit");
   }
 }

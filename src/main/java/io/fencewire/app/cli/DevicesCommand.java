@@ -134,7 +134,7 @@ public final class DevicesCommand implements Callable<Integer> {
     } else if (page.getJsonArray("devices").isEmpty()) {
       throw new IOException(
           "the list has no device " + InvisibleCharacters.quoted(device)
-              + "; it may be a hub, or be removed or dismissed. 'fencewire devices' lists all, and --search finds a part of a name");
+              + " that matches; it may fail a filter, be a hub, or be removed or dismissed. 'fencewire devices' lists all, and --search finds a part of a name");
     } else if (dismiss) {
       dismiss(client, page.getJsonArray("devices"));
     } else {

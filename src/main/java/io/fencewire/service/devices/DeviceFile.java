@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +26,7 @@ final class DeviceFile {
   private static final int SLACK = 4_096;
 
   private final AppendFile file;
-  private volatile long observations;
+  private final AtomicLong observations = new AtomicLong();
 
   /** A reading of the registry's clock and of the wall clock. */
   record Reading(long millis, long wallMillis) {}
@@ -43,7 +44,7 @@ final class DeviceFile {
       List<DeviceObservation> saved = DeviceCodec.read(in, reading.millis);
       aliveAt.forEach(registry::alive);
       saved.forEach(registry::restore);
-      observations += saved.size() + 1;
+      observations.addAndGet(saved.size() + 1L);
       readings.clear();
       readings.add(reading);
     });
@@ -57,7 +58,7 @@ final class DeviceFile {
 
   /** Whether the next write must have all rows, of which there are so many observations. It does not block. */
   boolean needsAll(int current) {
-    return !exists() || file.needsRepair() || observations > 2L * current + SLACK;
+    return !exists() || file.needsRepair() || observations.get() > 2L * current + SLACK;
   }
 
   /** Whether the list has ever been saved. It does not block. */
@@ -74,7 +75,7 @@ final class DeviceFile {
   void append(List<DeviceObservation> changes, Map<Long, Long> aliveAt, Reading now)
       throws IOException {
     file.append(encode(changes, aliveAt, now));
-    observations += changes.size() + 1;
+    observations.addAndGet(changes.size() + 1L);
   }
 
   void replace(Snapshot snapshot, Reading now) throws IOException {
@@ -87,7 +88,7 @@ final class DeviceFile {
             .map(one -> one.observer().epoch())
             .collect(Collectors.toSet()));
     file.replace(encode(all, aliveAt, now));
-    observations = all.size();
+    observations.set(all.size());
   }
 
   /** There is always one record, for the clocks. */

@@ -9,6 +9,7 @@ import io.fencewire.policy.MemberPatterns;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.LastMessage;
 import io.fencewire.service.devices.DeviceObservation.Route;
+import io.fencewire.service.devices.DeviceVerdict.Cause;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -169,6 +170,8 @@ final class DeviceFormatter {
             ? "it stopped answering " + hubOf(last)
             : hubOf(last) + " closed its connection, because " + route.reason().meaning();
       case BROKEN -> "its connection to " + hubOf(last) + " broke without a goodbye";
+      case UNRECORDED ->
+        "that is the time of its last message, and " + hubOf(last) + " kept no list then";
       case UNCLAIMED -> named("gateway", route.via()) + " lost its connection to it";
       case GATEWAY_LOST -> hubOf(last) + " lost its connection to " + named("gateway", route.via());
     };
@@ -177,14 +180,19 @@ final class DeviceFormatter {
   /** One or two sentences on the state. */
   String summary(DeviceVerdict one) {
     DeviceObservation route = one.route();
+    if (one.seenAt() == DeviceVerdict.NEVER) {
+      return "No hub has recorded a node of this member."
+          + (one.cause() == Cause.HUB_WITHOUT_LIST
+              ? " It may be at a hub that shares no list."
+              : "");
+    }
     if (route == null) {
       return switch (one.cause()) {
-        case NEVER_SEEN -> "No hub has seen a node of this member.";
         case OVERDUE ->
           "It was last seen " + ago(one.seenAt()) + ", and has missed its daily report.";
         default ->
           "It was last seen " + ago(one.seenAt())
-              + ". No hub has had a connection to it, and no gateway has claimed it.";
+              + ". No hub has recorded a connection to it, and no gateway has claimed it.";
       };
     }
     PeerId via = route.route().via();
@@ -260,7 +268,7 @@ final class DeviceFormatter {
         route.reason() == CloseReason.SILENT
             ? "Check its power and its network."
             : "Run 'fencewire peer explain' with its identity on that hub.";
-      case OPEN ->
+      case OPEN, UNRECORDED ->
         "Check that it runs, and that it knows the hubs' present addresses: run 'fencewire doctor' on it.";
     };
   }

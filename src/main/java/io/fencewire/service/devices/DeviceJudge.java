@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
+import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Observer;
 import io.fencewire.service.devices.DeviceObservation.Route;
@@ -102,7 +103,16 @@ final class DeviceJudge {
       MemberStatus member = entry.member();
       if (member.isActive() && !hubRoles.contains(member.role()) && seen.add(member.name())) {
         listed.add(new DeviceVerdict(
-            entry.key(), null, member, Cause.NEVER_SEEN, false, null, NEVER, NEVER, null, null));
+            entry.key(),
+            null,
+            member,
+            lacksAList() ? Cause.HUB_WITHOUT_LIST : Cause.NEVER_SEEN,
+            false,
+            null,
+            NEVER,
+            NEVER,
+            null,
+            null));
       }
     }
     return listed;
@@ -218,13 +228,15 @@ final class DeviceJudge {
   }
 
   private Cause withoutRoute(@Nullable DeviceObservation last, long heardAt, long seenAt) {
-    if (last != null && last.isOpen() && mayStillHave(last.observer().hub())) {
+    if (last != null
+        && (last.isOpen() || last.route().ending() == Ending.UNRECORDED)
+        && mayStillHave(last.observer().hub())) {
       return Cause.HUB_LOST;
     }
     if (Math.max(seenAt, until(last)) > now - CHANGE_MILLIS) {
       return Cause.JUST_LEFT;
     }
-    if (hubs.stream().anyMatch(hub -> hub.phase() == Phase.WITHOUT_LIST)) {
+    if (lacksAList()) {
       return Cause.HUB_WITHOUT_LIST;
     }
     if (last == null
@@ -233,6 +245,10 @@ final class DeviceJudge {
       return seenAt < now - OVERDUE_MILLIS ? Cause.OVERDUE : Cause.NO_ROUTE_KNOWN;
     }
     return isUnconfirmed(last) ? Cause.UNCONFIRMED : Cause.ROUTE_ENDED;
+  }
+
+  private boolean lacksAList() {
+    return hubs.stream().anyMatch(hub -> hub.phase() == Phase.WITHOUT_LIST);
   }
 
   /** A hub that is cut off or paused loses its devices together with the other hubs, to which those devices move. */

@@ -8,15 +8,19 @@ import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.DeviceMessage.GatewayRoutes;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.monitor.PartClient;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.HubRole;
+import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Observer;
+import io.fencewire.service.devices.DeviceObservation.Route;
 import io.fencewire.service.devices.DeviceRegistry.Snapshot;
 import io.fencewire.service.presence.PeerRecorder;
 import io.fencewire.service.presence.PeerRecorder.RecordedPeer;
@@ -130,11 +134,28 @@ final class DeviceListService implements PeerRecorder.Listener {
             },
             false)
         .onComplete(
-            read -> takeMessages(),
+            read -> addFormerReplicas(),
             problem -> LOG.warn(
                 "{}: the device list may lack the devices that were off before this hub kept one, because it can't read their messages",
                 bus.addresses().node(),
                 problem));
+  }
+
+  /** A member with a directory keeps its identity, so it is silent unless it returns. */
+  private void addFormerReplicas() {
+    takeMessages();
+    PolicyState state = bus.policy();
+    for (MemberNode node : state == null ? List.<MemberNode>of() : state.nodes()) {
+      DeviceObservation message = registry.own(node.identity(), Kind.MESSAGE);
+      if (node.isReplica() && message != null && registry.row(node.identity()).size() == 1) {
+        registry.observe(
+            node.identity(),
+            Kind.CONNECTION,
+            message.issuer(),
+            message.at(),
+            Route.open(null, true, false).ended(Ending.UNRECORDED, CloseReason.NO_REASON_GIVEN));
+      }
+    }
   }
 
   /** A disk that hangs must not hold up the node's stop. */

@@ -58,7 +58,9 @@ record DeviceObservation(
     /** The gateway no longer announces the device. */
     UNCLAIMED,
     /** The gateway's own connection has ended. */
-    GATEWAY_LOST
+    GATEWAY_LOST,
+    /** The hub kept no list at that time. */
+    UNRECORDED
   }
 
   /**

@@ -172,7 +172,7 @@ final class DeviceSelector {
   /** Fewer digits would also find other devices by a short name such as "a1". */
   private static boolean hasIdentity(DeviceVerdict one, String digits) {
     return digits.length() >= 8
-        && one.state() != DeviceState.NEVER_SEEN
+        && one.seenAt() != DeviceVerdict.NEVER
         && digits.startsWith(one.device().brief())
         && one.device().toString().startsWith(digits);
   }

@@ -86,6 +86,12 @@ final class MessageTraceService {
         ? Future.succeededFuture(List.of())
         : askAll(query.copy().put("do", "search"));
     return searches.compose(searched -> {
+      if (!searched.isEmpty()
+          && searched.stream().allMatch(one -> one.json().containsKey("error"))) {
+        return Future.failedFuture(
+            new IllegalStateException("no hub has searched, and of this one the cause is: "
+                + searched.get(0).json().getString("error")));
+      }
       List<String> ids =
           query.containsKey("id") ? List.of(query.getString("id")) : TraceJudge.newest(searched);
       return (ids.isEmpty()

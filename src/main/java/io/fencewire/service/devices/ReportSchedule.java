@@ -32,12 +32,15 @@ final class ReportSchedule {
             || now - confirmedAt >= repeatMillis);
   }
 
-  /** No hub keeps a list. Behind a gateway, the device would not notice their upgrade, so it tries again with a backoff. */
-  void refused(DeviceReport report, long now) {
-    long backoff =
-        repeatMillis == DAY_MILLIS ? PAUSE_MILLIS : Math.min(UNLISTED_MAX_MILLIS, 2 * repeatMillis);
-    sent(report, now);
-    repeatMillis = backoff;
+  /** No peer that was asked keeps a list. The device may not know its hubs yet, or they may be upgraded later. Returns the backoff. */
+  long refused(DeviceReport report, long now) {
+    repeatMillis = repeatMillis == DAY_MILLIS
+        ? RETRY_MIN_MILLIS
+        : Math.min(UNLISTED_MAX_MILLIS, 2 * repeatMillis);
+    confirmed = report;
+    confirmedAt = now;
+    notBefore = now + Math.min(PAUSE_MILLIS, repeatMillis);
+    return repeatMillis;
   }
 
   /** A hub has the report. */

@@ -102,7 +102,7 @@ final class StatusReporter {
       if (reply.isPresent()) {
         schedule.sent(report, now());
       } else {
-        schedule.refused(report, now());
+        timer.arm(schedule.refused(report, now()), this::poll);
       }
       if (connections != before) {
         schedule.connected();

@@ -203,7 +203,7 @@ final class TraceJudge {
       case BEFORE_START ->
         state(
             "unknown",
-            "the group began, or was moved by a seek, after this message. Whether it was handled earlier is not recorded");
+            "the group began after this message, or a seek has moved it since. Whether it was handled is not recorded");
       case PASSED ->
         message.getBoolean("expires", false)
             ? state(

@@ -8,6 +8,7 @@ import io.fencewire.protocol.wire.LogRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * Makes a discard hold for a message, and not only for one dead letter. Two hubs that can't reach each other may each
@@ -15,6 +16,9 @@ import java.util.Set;
  * message, so it is saved and replicated like any removal. It ends with the next seek, after which the message may fail again.
  */
 final class DiscardMarks {
+  /** A second mark with this generation outlasts each seek. It removes no letter, and serves only traces. */
+  static final long ANY_GENERATION = -1;
+
   private DiscardMarks() {}
 
   /** Marks the messages of letters that an operator discards. */
@@ -24,7 +28,8 @@ final class DiscardMarks {
         discarded.stream()
             .map(Letter::id)
             .filter(id -> id.number() <= LogRange.NUMBER_MAX)
-            .map(id -> new Letter.KeyRange(origin(id, generation), id.number(), id.number()))
+            .flatMap(id -> LongStream.of(generation, ANY_GENERATION)
+                .mapToObj(one -> new Letter.KeyRange(origin(id, one), id.number(), id.number())))
             .toList()));
   }
 

@@ -593,9 +593,15 @@ final class ReaderStore {
           letter.status().attempts(),
           letter.status().cause());
     }
-    return DiscardMarks.has(letters, id, state.generation())
-        ? new MessageProgress(MessageProgress.Stage.DISCARDED, 0, 0, "")
-        : state.progressOf(id, batch);
+    if (DiscardMarks.has(letters, id, state.generation())) {
+      return new MessageProgress(MessageProgress.Stage.DISCARDED, 0, 0, "");
+    }
+    MessageProgress progress = state.progressOf(id, batch);
+    // A seek has followed its discard, and may or may not have repeated it.
+    return progress.stage() == MessageProgress.Stage.PASSED
+            && DiscardMarks.has(letters, id, DiscardMarks.ANY_GENERATION)
+        ? new MessageProgress(MessageProgress.Stage.BEFORE_START, 0, 0, "")
+        : progress;
   }
 
   /** Removes one dead letter, or with null all, and counts them. It leaves {@link DiscardMarks}. */

@@ -354,14 +354,14 @@ class DeviceRegistryTest {
   @Test
   void aDeviceTriesAgainWithABackoffWhileNoHubKeepsAList() {
     ReportSchedule schedule = new ReportSchedule();
-    List<Long> minutes = new ArrayList<>();
-    for (long minute = 0; minute < 200; minute++) {
-      if (schedule.isDue(LASTING, minute * 60_000)) {
-        minutes.add(minute);
-        schedule.refused(LASTING, minute * 60_000);
+    List<Long> seconds = new ArrayList<>();
+    for (long second = 0; second < 12_000; second++) {
+      if (schedule.isDue(LASTING, second * 1_000)) {
+        seconds.add(second);
+        schedule.refused(LASTING, second * 1_000);
       }
     }
-    assertThat(minutes).containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 123L, 183L);
+    assertThat(seconds).startsWith(0L, 2L, 6L, 14L).endsWith(4_094L, 7_694L, 11_294L);
     schedule.sent(LASTING, 4 * HOUR);
     assertThat(schedule.isDue(LASTING, 27 * HOUR)).isFalse();
   }
