@@ -166,7 +166,7 @@ class DeviceListTest {
     device.kill(true);
     expect(90, second, device, DeviceState.SILENT);
     assertThat(row(second, device).summary())
-        .contains("gateway '" + gateway.member + "' lost its connection to it");
+        .contains("gateway '" + gateway.member + "' no longer has a connection to it");
   }
 
   @Test
@@ -313,5 +313,16 @@ class DeviceListTest {
     assertThat(row(first, device).sinceLastMessage().orElseThrow().toSeconds())
         .isBetween(630L, 640L);
     expect(120, first, device, DeviceState.SILENT);
+  }
+
+  @Test
+  void aDeviceThatStopsWhileItsHubIsPausedWasLastSeenBeforeThePause() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.cut(device, second, true);
+    net.start();
+    first.freeze(40 * ReplicaNetwork.SECOND);
+    device.kill(false);
+    net.run(60);
+    assertThat(row(first, device).sinceLastSeen().orElseThrow().toSeconds()).isBetween(59L, 62L);
   }
 }

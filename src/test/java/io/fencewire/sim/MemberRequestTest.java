@@ -55,6 +55,20 @@ class MemberRequestTest {
   }
 
   @Test
+  void aThousandSimultaneousLookupsWaitForEachOther() {
+    List<PresetHost> devices =
+        Stream.generate(() -> net.add(PresetHost.Kind.DEVICE, null)).limit(5).toList();
+    net.start();
+    Future<CompositeFuture> all = net.call(
+        net.office,
+        application -> Future.join(IntStream.range(0, 1_000)
+            .mapToObj(i ->
+                application.requestDoor(devices.get(i % devices.size()), Duration.ofSeconds(20)))
+            .toList()));
+    assertThat(all.cause()).isNull();
+  }
+
+  @Test
   void aRequestToADeadDeviceFailsAtOnceAndSaysWhy() {
     PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
     net.start();

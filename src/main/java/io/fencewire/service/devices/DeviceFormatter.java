@@ -70,6 +70,7 @@ final class DeviceFormatter {
   /** The other hubs, and whether their observations are here. A cause may name any node, so a limited reader gets none. */
   JsonArray hubs() {
     return new JsonArray(judge.hubs().stream()
+        .filter(hub -> !hub.hub().equals(judge.self().hub()))
         .map(hub -> node(hub.hub())
             .put("isCurrent", hub.phase() == HubStanding.Phase.CURRENT)
             .put(
@@ -172,7 +173,7 @@ final class DeviceFormatter {
       case BROKEN -> "its connection to " + hubOf(last) + " broke without a goodbye";
       case UNRECORDED ->
         "that is the time of its last message, and " + hubOf(last) + " kept no list then";
-      case UNCLAIMED -> named("gateway", route.via()) + " lost its connection to it";
+      case UNCLAIMED -> named("gateway", route.via()) + " no longer has a connection to it";
       case GATEWAY_LOST -> hubOf(last) + " lost its connection to " + named("gateway", route.via());
     };
   }
@@ -257,7 +258,7 @@ final class DeviceFormatter {
     return switch (route.ending()) {
       case GATEWAY_LOST -> "Check the gateway and the site's uplink first.";
       case UNCLAIMED ->
-        "The site's uplink worked at that time. Check the device's power, its program and the LAN.";
+        "The site's uplink worked at that time. Check that the device's program runs, and then its power and the LAN.";
       case BROKEN ->
         "Its process was probably killed, or a router has reset the connection. Check that its program runs.";
       case BY_DEVICE ->

@@ -73,6 +73,10 @@ final class DeviceJudge {
     return now;
   }
 
+  Observer self() {
+    return self;
+  }
+
   List<HubStanding> hubs() {
     return hubs;
   }

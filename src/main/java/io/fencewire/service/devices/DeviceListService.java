@@ -213,6 +213,7 @@ final class DeviceListService implements PeerRecorder.Listener {
 
   private void tick() {
     ticks++;
+    routes.tick(now());
     registry.alive(registry.self().epoch(), now());
     if (ticks % POLL_TICKS == 0) {
       takeMessages();

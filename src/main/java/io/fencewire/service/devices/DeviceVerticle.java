@@ -3,6 +3,7 @@ package io.fencewire.service.devices;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DeviceMessage.AskFormerPeers;
 import io.fencewire.bus.message.DeviceMessage.FormerPeers;
@@ -15,6 +16,7 @@ import io.fencewire.service.devices.HubStanding.Phase;
 import io.fencewire.service.presence.PeerRecorder;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
@@ -22,14 +24,20 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a node that deals with the device list. A hub keeps the list here. Any other node reports to a hub, and passes its queries on. */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 public final class DeviceVerticle extends VerticleBase {
   private static final long QUERY_MILLIS = 20_000;
+
+  /** So many queries are sent to hubs at a time. Further ones wait, because a node limits its requests in flight. */
+  private static final int QUERIES_MAX = 64;
 
   private final DeviceSettings settings;
   private final PeerRecorder recorder;
@@ -39,6 +47,8 @@ public final class DeviceVerticle extends VerticleBase {
   private @Nullable DeviceListService list;
   private @Nullable DeviceQueryServer queries;
   private Runnable removeHealthCheck = () -> {};
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private int running;
 
   /** The recorder and the collector are used only on a hub. */
   public DeviceVerticle(DeviceSettings settings, PeerRecorder recorder, AuthorCollector authors) {
@@ -142,10 +152,31 @@ public final class DeviceVerticle extends VerticleBase {
     }
     Buffer request =
         Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(query.toBuffer());
-    return hubs.ask(request, Duration.ofMillis(query.getLong("millis", QUERY_MILLIS)))
+    return inTurn(request, query.getLong("millis", QUERY_MILLIS))
         .map(reply -> reply
             .orElseThrow(() -> new IllegalStateException(
                 "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
             .toJsonObject());
+  }
+
+  private Future<Optional<Buffer>> inTurn(Buffer request, long millis) {
+    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    long until = nanoTime.getAsLong() + millis * 1_000_000;
+    Promise<Void> turn = Promise.promise();
+    if (running++ < QUERIES_MAX) {
+      turn.complete();
+    } else {
+      waiting.add(turn::complete);
+    }
+    return turn.future()
+        .compose(due -> until - nanoTime.getAsLong() < 1_000_000
+            ? Future.<Optional<Buffer>>failedFuture("earlier queries have taken all of its time")
+            : hubs.ask(request, Duration.ofNanos(until - nanoTime.getAsLong())))
+        .andThen(end -> {
+          running--;
+          if (!waiting.isEmpty()) {
+            bus.run(context, waiting.remove());
+          }
+        });
   }
 }

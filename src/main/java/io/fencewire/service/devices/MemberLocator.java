@@ -74,14 +74,23 @@ final class MemberLocator {
           "isDenied",
           true);
     }
-    List<DeviceVerdict> nodes = entries.stream()
+    List<List<DeviceObservation>> rows = entries.stream()
         .flatMap(entry -> entry.isInvitation()
             ? list.registry().devicesOf(entry.key()).stream()
             : Stream.of(entry.key()))
         .distinct()
         .map(list.registry()::row)
         .filter(row -> !row.isEmpty())
+        .toList();
+    // A command that uses a device's invitation gets no request for that device, also while that is
+    // off.
+    boolean hasLasting = rows.stream().anyMatch(row -> {
+      DeviceVerdict one = judge.judge(row);
+      return one.isLasting() && judge.isListed(row, one);
+    });
+    List<DeviceVerdict> nodes = rows.stream()
         .map(judge::judge)
+        .filter(one -> !hasLasting || one.isLasting() || one.report() == null)
         .filter(one ->
             one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
         .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
@@ -110,7 +119,7 @@ final class MemberLocator {
     if (denial != null) {
       return JsonObject.of("error", denial, "isDenied", true);
     }
-    // A command that uses a device's invitation does not compete with that device.
+    // A command may not have reported yet.
     List<PeerId> routed = nodes.stream()
         .filter(one -> one.hasRoute() && one.isLasting() == best.isLasting())
         .map(DeviceVerdict::device)

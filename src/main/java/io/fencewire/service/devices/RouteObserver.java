@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns a hub's connections and its gateways' announcements into observations. */
 final class RouteObserver {
+  /** A hub whose timer is later than this has been paused. */
+  private static final long PAUSE_MILLIS = 5_000;
+
   private final DeviceRegistry registry;
   private final long silenceMillis;
   // The devices to which this hub has an open route of each kind.
@@ -31,6 +34,9 @@ final class RouteObserver {
   private Map<PeerId, List<PeerId>> gatewaysByDevice = Map.of();
   private Set<PeerId> gateways = Set.of();
   private Authorizer checkedUnder = Authorizer.OPEN;
+  private long tickedAt = Long.MAX_VALUE;
+  private long pausedAt;
+  private long resumedAt = Long.MIN_VALUE;
 
   /** One LIVE connection, with what its handshake has shown. */
   record Link(
@@ -52,6 +58,23 @@ final class RouteObserver {
 
   private Set<PeerId> open(Kind kind) {
     return open.computeIfAbsent(kind, none -> new LinkedHashSet<>());
+  }
+
+  /** The hub runs. Call it every second. */
+  void tick(long now) {
+    if (tickedAt != Long.MAX_VALUE && now - tickedAt > PAUSE_MILLIS) {
+      pausedAt = tickedAt;
+      resumedAt = now;
+    }
+    tickedAt = now;
+  }
+
+  /** What a hub learns directly after a pause may have happened at its start. */
+  private long unpaused(long now) {
+    if (tickedAt != Long.MAX_VALUE && now - tickedAt > PAUSE_MILLIS) {
+      return tickedAt;
+    }
+    return now < resumedAt + PAUSE_MILLIS ? pausedAt : now;
   }
 
   boolean hasOpenRoutes() {
@@ -86,7 +109,13 @@ final class RouteObserver {
         ? Ending.BY_DEVICE
         : origin == CloseOrigin.SOCKET ? Ending.BROKEN : Ending.BY_HUB;
     DeviceObservation known = registry.own(peer, link.kind());
-    long at = ending == Ending.BY_HUB && reason == CloseReason.SILENT ? now - silenceMillis : now;
+    // A relay may end a circuit long after it has last heard the device.
+    boolean wasSilent = (ending == Ending.BY_HUB && reason == CloseReason.SILENT)
+        || (link.kind() == Kind.CIRCUIT
+            && ending != Ending.BY_DEVICE
+            && known != null
+            && known.isOpen());
+    long at = Math.min(wasSilent ? now - silenceMillis : now, unpaused(now));
     open(link.kind()).remove(peer);
     registry.observe(
         peer,

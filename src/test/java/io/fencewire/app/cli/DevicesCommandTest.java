@@ -54,6 +54,7 @@ class DevicesCommandTest {
   private Node station;
   private Node backend;
   private MessageId order;
+  private String deadInvitation;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
@@ -73,6 +74,7 @@ class DevicesCommandTest {
         fleet.invite("station", List.of("north-1", "north-2", "south-1", "south-2"));
     station = fleet.start(stations.get(0));
     Node dead = fleet.start(stations.get(1));
+    deadInvitation = stations.get(1).toJson().getJsonObject("network").getString("invitation");
     fleet.start(stations.get(2));
     backend = fleet.join("backend", "backend");
     await(backend
@@ -266,5 +268,29 @@ class DevicesCommandTest {
     await(request.apply("last"));
     await(consumer.unregister());
     assertThat(started).containsExactly("first", "last");
+  }
+
+  @Test
+  void aCommandWithTheInvitationOfADeviceThatIsOffGetsNoRequest() {
+    Node command =
+        fleet.start(new FencewireOptions().setInvitation(deadInvitation).set("gossip.edge", true));
+    fleet.until(
+        "each hub has its report",
+        () -> fleet.hubs.stream()
+            .allMatch(hub -> await(hub.network()
+                    .devices(new DeviceQuery().setDevice(command.identity().toString())))
+                .devices()
+                .stream()
+                .anyMatch(row -> row.version().isPresent())));
+    assertThatThrownBy(
+            () -> await(backend.network().requestMember("north-2", "doors", Buffer.buffer())))
+        .hasMessageContaining("no hub has a route");
+    await(command.close());
+    fleet.until(
+        "it is dismissed",
+        () -> fleet.hubs.stream()
+            .allMatch(
+                hub -> await(hub.network().dismissDevice(command.identity()).otherwise(true))
+                    .equals(false)));
   }
 }
