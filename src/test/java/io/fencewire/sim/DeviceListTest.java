@@ -9,12 +9,14 @@ import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.Presence;
 import io.fencewire.api.RetentionFullException;
 import io.fencewire.peer.DeviceState;
+import io.fencewire.peer.PeerEvent;
 import io.fencewire.storage.file.StorageDirectory;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -324,5 +326,41 @@ class DeviceListTest {
     device.kill(false);
     net.run(60);
     assertThat(row(first, device).sinceLastSeen().orElseThrow().toSeconds()).isBetween(59L, 62L);
+  }
+
+  @Test
+  void aDeviceThatStopsBeforeItsFirstReportIsSilent() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.fleet.hosts.stream()
+        .filter(host -> !host.equals(device))
+        .forEach(host -> net.cut(device, host, true));
+    net.start();
+    device.kill(false);
+    AtomicBoolean isConnected = new AtomicBoolean();
+    first.onApplication(application -> application.peers.onEvent(event -> isConnected.compareAndSet(
+        false,
+        event instanceof PeerEvent.Connected up && up.connection().peer().equals(device.id()))));
+    net.cut(device, first, false);
+    device.start();
+    while (!isConnected.get()) {
+      net.world.runUntil(net.world.now() + 50 * ReplicaNetwork.MILLI);
+    }
+    net.world.runUntil(net.world.now() + 200 * ReplicaNetwork.MILLI);
+    device.kill(false);
+    net.run(30);
+    assertThat(row(first, device).version()).isEmpty();
+    assertThat(row(first, device).state()).isEqualTo(DeviceState.SILENT);
+  }
+
+  @Test
+  void aDevicesFirstMessageOutlastsACrashOfBothHubs() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.send(device, PresetTopic.ORDERS);
+    net.run(20);
+    net.hubs.forEach(hub -> hub.kill(true));
+    net.hubs.forEach(PresetHost::start);
+    net.run(10);
+    assertThat(row(first, device).sinceLastMessage()).isPresent();
   }
 }

@@ -273,7 +273,7 @@ public final class DevicesCommand implements Callable<Integer> {
     if (device.getString("peer") != null) {
       lines.add(
           message == null
-              ? "No hub has got a message of it."
+              ? "No hub has recorded a message of it."
               : "Its last message was published " + age(message) + " ago, on "
                   + InvisibleCharacters.quoted(message.getString("topic")) + ".");
       lines.add(

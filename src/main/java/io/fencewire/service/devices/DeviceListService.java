@@ -56,9 +56,6 @@ final class DeviceListService implements PeerRecorder.Listener {
 
   private static final long STOP_MILLIS = 2_000;
 
-  /** The first extension version whose nodes send reports. */
-  private static final int REPORT_VERSION = 7;
-
   private final Vertx vertx;
   private final NodeBus bus;
   private final HubFinder finder;
@@ -308,14 +305,11 @@ final class DeviceListService implements PeerRecorder.Listener {
     }
   }
 
-  /** A node that sends reports says there whether it keeps its identity. Of an older one, only its directory suggests that. */
+  /** Until a report says whether a node keeps its identity, its directory suggests that. */
   private RouteObserver.Link link(RecordedPeer peer) {
     PeerConnection connection = peer.connection();
     return new RouteObserver.Link(
-        connection,
-        peer.issuer(),
-        peer.isReplica() && connection.traits().extensions() < REPORT_VERSION,
-        sync.isHub(connection.peer()));
+        connection, peer.issuer(), peer.isReplica(), sync.isHub(connection.peer()));
   }
 
   /** A device has sent its report on a connection on which it has authenticated. */

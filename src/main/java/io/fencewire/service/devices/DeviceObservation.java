@@ -67,7 +67,7 @@ record DeviceObservation(
    * A connection or a claim.
    *
    * @param via the gateway or relay; null for a direct connection
-   * @param isLasting whether the handshake of a node that sends no reports has shown that it keeps its identity
+   * @param isLasting whether its handshake suggests that it keeps its identity
    */
   record Route(
       @Nullable PeerId via, Ending ending, CloseReason reason, boolean isLasting, boolean isHub)

@@ -127,10 +127,10 @@ final class DeviceRegistry {
     put(new DeviceObservation(device, kind, self, version + 1, issuer, at, detail, version + 1));
   }
 
-  /** Records a batch. A busy device would change its row all the time, so that waits for {@link #publishMessages}. */
+  /** Records a batch. A busy device would change its row all the time, so all but its first wait for {@link #publishMessages}. */
   void observeMessage(PeerId device, @Nullable PeerId issuer, long at, String topic) {
     List<DeviceObservation> row = row(device);
-    if (row.isEmpty()) {
+    if (row.stream().noneMatch(one -> one.kind() == Kind.MESSAGE)) {
       observe(device, Kind.MESSAGE, issuer, at, new LastMessage(topic));
     } else if (row.stream().noneMatch(one -> one.kind() == Kind.MESSAGE && one.at() >= at)) {
       put(new DeviceObservation(
