@@ -10,6 +10,8 @@ import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -36,6 +38,7 @@ import io.fencewire.api.RoleOptions;
 import io.fencewire.api.SilentReplicaException;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
@@ -117,6 +120,10 @@ class PublicMethodsTest {
                 .topic("work", Codec.of(body -> Buffer.buffer(), body -> body))
                 .answeredBy(Codec.of(body -> Buffer.buffer(), body -> body)),
             new PeerRequestOptions(),
+            new DirectRequestOptions(),
+            new DeviceQuery(),
+            DeviceQuery.Order.NAME,
+            new DeviceState[0],
             new Asking(),
             new OwnerOptions(),
             new OwnerReport("1.1", true, 0, List.of(), List.of(), List.of()),

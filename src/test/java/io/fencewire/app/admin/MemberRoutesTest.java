@@ -47,7 +47,7 @@ class MemberRoutesTest {
       assertThat(http.get("/api/v1/members").json())
           .isEqualTo(new JsonObject("""
           {"isPrivate": true, "network": "shops", "policy": "1.4",
-           "self": {"name": "first", "role": "member", "state": "active"},
+           "self": {"name": "first", "role": "member", "state": "active", "mayPublish": true},
            "members": [
             {"name": "Zoë", "role": "relay", "state": "active", "isSelf": false, "connected": []},
             {"name": "anna", "role": "relay", "state": "active", "isSelf": false, "connected": ["%s"]},

@@ -102,8 +102,13 @@ class ScopedTokenTest {
     for (String path : paths.fieldNames()) {
       for (String method : paths.getJsonObject(path).fieldNames()) {
         String route = method.toUpperCase(Locale.ROOT) + " " + path.replaceAll("[{}]", "");
-        if (!path.matches("/(health|bus)/.*")) {
-          assertThat(ask(other, route + "?topic=a&as=r", "'topic':'a','as':'r'").status())
+        // Each token gets the dashboard's files, and may learn its own rights.
+        if (!path.matches("/(health|bus|page)/.*|.*/session|/")) {
+          // These two refuse a field that they don't know.
+          String query = path.endsWith("/devices")
+              ? ""
+              : path.endsWith("/trace") ? "?topic=a&key=k" : "?topic=a&as=r";
+          assertThat(ask(other, route + query, "'topic':'a','as':'r'").status())
               .as(route)
               .isEqualTo(403);
         }
@@ -122,6 +127,11 @@ class ScopedTokenTest {
             "GET messages",
             "GET topics/topic/messages",
             "GET presence",
+            "GET devices",
+            "GET trace",
+            "GET session",
+            "GET /",
+            "GET /page/file",
             "GET readers/dead-letters",
             "GET files",
             "GET files/content",
