@@ -90,7 +90,7 @@ final class MemberLocator {
     });
     List<DeviceVerdict> nodes = rows.stream()
         .map(judge::judge)
-        .filter(one -> !hasLasting || one.isLasting() || one.report() == null)
+        .filter(one -> !hasLasting || one.isLasting() || sendsNoReports(one, judge.now()))
         .filter(one ->
             one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
         .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
@@ -119,7 +119,7 @@ final class MemberLocator {
     if (denial != null) {
       return JsonObject.of("error", denial, "isDenied", true);
     }
-    // A command may not have reported yet.
+    // A command of 0.5.0 does not compete with that device.
     List<PeerId> routed = nodes.stream()
         .filter(one -> one.hasRoute() && one.isLasting() == best.isLasting())
         .map(DeviceVerdict::device)
@@ -137,6 +137,12 @@ final class MemberLocator {
     return possible.isEmpty()
         ? nowhere("no hub has a route to it. " + formatters.apply(judge).summary(best))
         : found(possible, false);
+  }
+
+  /** Whether a node may be one of 0.5.0. Any other has reported soon after it has connected. */
+  private static boolean sendsNoReports(DeviceVerdict node, long now) {
+    return node.report() == null
+        && (node.route() == null || node.route().at() < now - DeviceJudge.CHANGE_MILLIS);
   }
 
   private static JsonObject found(List<PeerId> nodes, boolean hasRoute) {

@@ -274,6 +274,10 @@ class DevicesCommandTest {
   void aCommandWithTheInvitationOfADeviceThatIsOffGetsNoRequest() {
     Node command =
         fleet.start(new FencewireOptions().setInvitation(deadInvitation).set("gossip.edge", true));
+    fleet.until("it is connected", () -> !await(command.network().peers()).isEmpty());
+    assertThatThrownBy(
+            () -> await(backend.network().requestMember("north-2", "doors", Buffer.buffer())))
+        .hasMessageContaining("no hub has a route");
     fleet.until(
         "each hub has its report",
         () -> fleet.hubs.stream()
