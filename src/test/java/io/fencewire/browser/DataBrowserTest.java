@@ -421,7 +421,6 @@ class DataBrowserTest {
     BROWSER.until("document.querySelectorAll('#letters tbody tr').length === " + count);
   }
 
-  /** The text is a JavaScript literal without its quotes. Tabs separate the cells of a row. */
   @Test
   void messagesThatWereEvictedWithoutACopyStayOnThePage() {
     FencewireOptions small = options("hub")
@@ -438,7 +437,15 @@ class DataBrowserTest {
     awaitText("#t-uncopied.error + span", "more evicted");
   }
 
+  /**
+   * Opens the tab of the selector's first element, and waits for the text. The text is a JavaScript literal without its
+   * quotes. Tab characters separate the cells of a row.
+   */
   private static void awaitText(String selector, String text) {
+    BROWSER.until("document.querySelector('#tabs a:not([hidden])')");
+    BROWSER.value(
+        "document.querySelector(`#tabs [data-tab=${document.querySelector('%s').closest('main > [data-tab]')?.dataset.tab}]`)?.click()"
+            .formatted(selector.split("[ .]", -1)[0]));
     BROWSER.until("document.querySelector('" + selector
         + "')?.innerText.replace(/\\s*\\t\\s*/g, '\\t').includes('" + text + "')");
   }

@@ -144,7 +144,9 @@ class PageBrowserTest {
       browser.value(
           "document.activeElement.closest('#ended') && document.querySelector('select').focus()");
       boolean isOnRow = browser.is(IS_ROW + " && document.activeElement.matches(':focus-visible')");
-      browser.press(isOnRow ? Keys.ENTER : Keys.TAB);
+      boolean isOnTab = browser.is(
+          "document.activeElement.matches('#tabs [data-tab=network]:not([aria-current=page])')");
+      browser.press(isOnRow || isOnTab ? Keys.ENTER : Keys.TAB);
       isOpen = browser.is("document.getElementById('story').open");
     }
     assertThat(isOpen)
