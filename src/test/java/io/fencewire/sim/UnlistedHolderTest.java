@@ -78,6 +78,7 @@ class UnlistedHolderTest {
     ReplicaHost author = start(node(1, true, false), expiring, hub);
     Node cluster = node(2, true, true);
     start(cluster, folder, hub);
+    run(5); // only this JVM knows the hub's address, so it must become the leader that dials
     ReplicaHost reader = start(cluster, folder);
     onApp(author, () -> app(author).openTable(TOPIC));
     onApp(reader, () -> app(reader).openTable(TOPIC));
