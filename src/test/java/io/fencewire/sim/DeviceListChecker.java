@@ -149,7 +149,7 @@ final class DeviceListChecker {
       long listed = rows.stream().filter(Objects::nonNull).count();
       boolean isRight = device.isRemoved()
           ? rows.stream().allMatch(row -> row == null || row.toJson().getBoolean("isSuspended"))
-          : device.works() && !device.isRetired()
+          : (device.works() && !device.isRetired())
               ? rows.stream()
                   .allMatch(row -> row != null
                       && row.version().isPresent()
