@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class Authorizer {
   // Each request of a device needs its scope, and expanding the patterns of a role takes long.
   private final Map<Certified, ReadScope> scopes = new BoundedMap<>(SCOPES_MAX, true);
 
-  private record Certified(PeerId node, @Nullable PeerId issuer) {}
+  private record Certified(PeerId node, @Nullable Issuer issuer) {}
 
   Authorizer(@Nullable Policy policy, Map<Manifest.Name, Manifest> known) {
     this(policy, known, null);
@@ -102,12 +103,12 @@ public final class Authorizer {
   }
 
   /** See {@link Policy#member}. */
-  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+  public MemberStatus member(PeerId node, @Nullable Issuer issuer) {
     return policy == null ? MemberStatus.UNKNOWN : policy.member(node, issuer);
   }
 
   /** Why a node may not do this now; null if it may. */
-  public @Nullable String denial(PeerId node, @Nullable PeerId issuer, Right right, String topic) {
+  public @Nullable String denial(PeerId node, @Nullable Issuer issuer, Right right, String topic) {
     if (isOpen()) {
       return null;
     }
@@ -125,7 +126,7 @@ public final class Authorizer {
 
   /** Why a node lacks a right that no wildcard grants; null if it is the owner, or its role names this topic among its requests. */
   public @Nullable String explicitDenial(
-      PeerId node, @Nullable PeerId issuer, String topic, String action) {
+      PeerId node, @Nullable Issuer issuer, String topic, String action) {
     MemberStatus member = member(node, issuer);
     if (isOpen()) {
       return "in an open network, only hubs may " + action;
@@ -143,7 +144,7 @@ public final class Authorizer {
   }
 
   /** The topics on which a node may publish. */
-  public TopicFilter publishTopics(PeerId node, @Nullable PeerId issuer) {
+  public TopicFilter publishTopics(PeerId node, @Nullable Issuer issuer) {
     MemberStatus member = member(node, issuer);
     return policy == null
         ? TopicFilter.ALL
@@ -156,7 +157,7 @@ public final class Authorizer {
   }
 
   /** What may be sent to a node. Compute it once for each peer and policy. */
-  public ReadScope readScope(PeerId node, @Nullable PeerId issuer) {
+  public ReadScope readScope(PeerId node, @Nullable Issuer issuer) {
     if (isOpen() || (policy != null && policy.format() == 1)) {
       return ReadScope.ALL;
     }
@@ -173,7 +174,7 @@ public final class Authorizer {
   }
 
   /** Why a node may not read a topic, or any topic of a pattern; null if it may. */
-  public @Nullable String readDenial(PeerId node, @Nullable PeerId issuer, String selector) {
+  public @Nullable String readDenial(PeerId node, @Nullable Issuer issuer, String selector) {
     return readScope(node, issuer).overlaps(TopicSelector.of(selector))
         ? null
         : denial(node, member(node, issuer), "may not read '" + TopicSelector.text(selector) + "'");
@@ -194,7 +195,7 @@ public final class Authorizer {
   }
 
   /** Whether such batches are valid without a manifest. */
-  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+  public boolean permits(PeerId author, @Nullable Issuer issuer, String topic) {
     return policy == null ? isOpen() : policy.permits(author, issuer, topic);
   }
 
@@ -228,7 +229,7 @@ public final class Authorizer {
   }
 
   /** The same for a batch of which only these facts are left. An empty digest is in no manifest. */
-  public boolean isVoid(PeerId author, @Nullable PeerId issuer, String topic, Bytes digest) {
+  public boolean isVoid(PeerId author, @Nullable Issuer issuer, String topic, Bytes digest) {
     return policy != null
         && !policy.permits(author, issuer, topic)
         && (digest.size() != Manifest.DIGEST_SIZE

@@ -13,16 +13,15 @@ import io.fencewire.protocol.wire.WireException;
 public record MemberNode(PeerId identity, MemberCertificate certificate, boolean isReplica) {
   /** Writes all but the identity. */
   public void encodeClaims(ByteWriter out) {
-    certificate.encode(out);
-    out.u8(isReplica ? 1 : 0);
+    certificate.encode(isReplica, out);
   }
 
   /** Reads what {@link #encodeClaims} has written. */
   public static MemberNode decodeClaims(PeerId identity, ByteReader in) throws WireException {
-    return new MemberNode(identity, MemberCertificate.decode(in), in.flag("replica"));
+    return MemberCertificate.decode(identity, in);
   }
 
-  /** Writes 193 bytes. */
+  /** Writes 193 bytes, and the naming of an enroller's grant. */
   public void encode(ByteWriter out) {
     encodeClaims(out.bytes(identity.toBytes()));
   }

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -277,23 +278,23 @@ public final class Policy {
    *
    * @param issuer the key that has signed its verified certificate; null if it has none
    */
-  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+  public MemberStatus member(PeerId node, @Nullable Issuer issuer) {
     PolicyEntry entry = entries.get(node);
     if (entry != null && !entry.isInvitation()) {
       return entry.member();
     }
-    if (issuer == null) {
+    if (issuer == null || issuer.isNamed()) {
       return MemberStatus.UNKNOWN;
     }
-    if (issuer.equals(network.root())) {
+    if (issuer.key().equals(network.root())) {
       return OWNER; // before the entries: else a thief could list the root key, and block a
       // recovery
     }
-    entry = entries.get(issuer);
+    entry = entries.get(issuer.key());
     if (entry != null && entry.isInvitation()) {
       return entry.member();
     }
-    return issuer.equals(content.owner.key()) ? OWNER : MemberStatus.UNKNOWN;
+    return issuer.key().equals(content.owner.key()) ? OWNER : MemberStatus.UNKNOWN;
   }
 
   /** Whether a member's role has a right, whatever the member's state. */
@@ -333,7 +334,7 @@ public final class Policy {
   }
 
   /** Whether such batches are valid without a manifest. Those of a suspended member are. */
-  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+  public boolean permits(PeerId author, @Nullable Issuer issuer, String topic) {
     MemberStatus member = member(author, issuer);
     return (member.isActive() || member.state() == MemberState.SUSPENDED)
         && grants(author, member, Right.PUBLISH, topic);

@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PolicyMessage;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -351,7 +352,7 @@ public final class PolicyEditor {
    * @param member a name, or a node's identity
    * @param issuers the invitation key of each node, or null if it is not known
    */
-  public List<PeerId> select(String member, Function<PeerId, @Nullable PeerId> issuers) {
+  public List<PeerId> select(String member, Function<PeerId, @Nullable Issuer> issuers) {
     String name = normal(member);
     if (!name.matches(IDENTITY)) {
       List<PolicyEntry> found = named(name);
@@ -362,7 +363,7 @@ public final class PolicyEditor {
       return found.stream().map(PolicyEntry::key).toList();
     }
     PeerId node = PeerId.parse(name);
-    PolicyEntry invitation = entries.get(issuers.apply(node));
+    PolicyEntry invitation = entries.get(Issuer.keyOf(issuers.apply(node)));
     if (!entries.containsKey(node)) {
       if (invitation == null || !invitation.isInvitation()) {
         throw new IllegalArgumentException("no member that answered knows the node " + node

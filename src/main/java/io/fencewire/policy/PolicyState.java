@@ -5,6 +5,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,14 +33,14 @@ public final class PolicyState {
 
   private final PrivateNetwork network;
   private final MemberNode self;
-  private final @Nullable PeerId ownIssuer;
+  private final @Nullable Issuer ownIssuer;
   private final PolicyVersion lowest;
   private final SignatureCheck check;
   private final Map<PeerId, Bytes> grants = new BoundedMap<>(NODES_MAX, true);
   private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
-  private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
+  private final Map<PeerId, Issuer> owners = new BoundedMap<>(OWNERS_MAX);
   private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(NODES_MAX, true);
-  private final Map<PeerId, PeerId> authors = new BoundedMap<>(NODES_MAX, true);
+  private final Map<PeerId, Issuer> authors = new BoundedMap<>(NODES_MAX, true);
   private final HubDirectory hubs = new HubDirectory(this::current);
   private final List<Runnable> listeners = new ArrayList<>();
   private volatile Authorizer current = Authorizer.JOINING;
@@ -107,7 +108,7 @@ public final class PolicyState {
   /** Why a node may not handle a topic; null if it may, or if its certificate is not known. */
   public @Nullable String handlerDenial(PeerId node, String topic) {
     Authorizer authorizer = current;
-    PeerId issuer = issuerOf(node);
+    Issuer issuer = issuerOf(node);
     // A node may have joined again with another invitation.
     boolean isKnown = authorizer.member(node, issuer).isActive()
         || !authorizer.member(node, null).equals(MemberStatus.UNKNOWN);
@@ -272,7 +273,7 @@ public final class PolicyState {
           node.identity(), (same, old) -> old.equals(node.certificate().grant()) ? old : null);
     }
     synchronized (nodes) {
-      PeerId issuer = node.certificate().issuer();
+      Issuer issuer = node.certificate().issuer();
       if (issuer != null && current.member(node.identity(), issuer).equals(Policy.OWNER)) {
         owners.put(node.identity(), issuer);
         return;
@@ -380,7 +381,7 @@ public final class PolicyState {
   }
 
   /** The invitation key that a node has last shown in a handshake or a batch, or that of a reported hub; null if there is none. */
-  public @Nullable PeerId issuerOf(PeerId node) {
+  public @Nullable Issuer issuerOf(PeerId node) {
     if (node.equals(self.identity())) {
       return ownIssuer;
     }
@@ -404,7 +405,7 @@ public final class PolicyState {
    * Remembers the invitation key of a message's author, as the disk or a group's hub has named it. Its certificate was not
    * verified in this run, so the key gives the author a name, and never a right.
    */
-  public void addAuthor(PeerId author, @Nullable PeerId issuer) {
+  public void addAuthor(PeerId author, @Nullable Issuer issuer) {
     if (issuer != null) {
       synchronized (authors) {
         authors.put(author, issuer);
@@ -413,8 +414,8 @@ public final class PolicyState {
   }
 
   /** The invitation key that gives a node its name: that of {@link #issuerOf}, or else that of {@link #addAuthor}. */
-  public @Nullable PeerId namingIssuerOf(PeerId node) {
-    PeerId verified = issuerOf(node);
+  public @Nullable Issuer namingIssuerOf(PeerId node) {
+    Issuer verified = issuerOf(node);
     synchronized (authors) {
       return verified != null ? verified : authors.get(node);
     }

@@ -5,6 +5,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -26,7 +27,9 @@ public final class PurgeMark {
   public static boolean isPurged(PolicyState state, PeerId author) {
     Authorizer current = state.current();
     Policy policy = current.policy();
-    PeerId key = policy == null || policy.lists(author) ? author : state.namingIssuerOf(author);
+    PeerId key = policy == null || policy.lists(author)
+        ? author
+        : Issuer.keyOf(state.namingIssuerOf(author));
     return policy != null
         && key != null
         && policy.entry(key).state() == MemberState.REMOVED

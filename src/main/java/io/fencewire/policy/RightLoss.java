@@ -3,6 +3,7 @@ package io.fencewire.policy;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class RightLoss {
   public RightLoss(
       Policy before,
       Policy after,
-      Function<PeerId, @Nullable PeerId> issuers,
+      Function<PeerId, @Nullable Issuer> issuers,
       Predicate<PeerId> hasRejoined) {
     this.before = before;
     this.after = after;
@@ -50,7 +51,7 @@ public final class RightLoss {
         });
   }
 
-  private List<String> lostBy(PeerId node, @Nullable PeerId issuer) {
+  private List<String> lostBy(PeerId node, @Nullable Issuer issuer) {
     return minus(
         rights(before, before.member(node, issuer), node.toString()),
         rights(after, after.member(node, issuer), node.toString()));
@@ -76,7 +77,7 @@ public final class RightLoss {
   }
 
   /** Whether this node loses a right. */
-  public boolean affects(PeerId node, @Nullable PeerId issuer) {
+  public boolean affects(PeerId node, @Nullable Issuer issuer) {
     return !lostBy(node, issuer).isEmpty();
   }
 

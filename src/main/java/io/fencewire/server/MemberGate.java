@@ -4,7 +4,6 @@ import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.MemberStatus;
-import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
@@ -23,6 +22,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -49,7 +49,7 @@ final class MemberGate {
   /** What a connection's peer has shown. */
   static final class PeerMembership {
     private @Nullable MemberNode node;
-    private @Nullable PeerId issuer;
+    private @Nullable Issuer issuer;
     private PolicyVersion version = PolicyVersion.NONE;
     private boolean owesPolicy;
     private boolean hasSentPolicy;
@@ -61,7 +61,7 @@ final class MemberGate {
 
     /** The key that has signed its certificate; null if it has none. */
     @Nullable
-    PeerId issuer() {
+    Issuer issuer() {
       return issuer;
     }
 

@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Observer;
@@ -144,7 +145,7 @@ final class DeviceJudge {
   Sweep sweep(List<List<DeviceObservation>> rows, int rowsMax) {
     List<List<DeviceObservation>> expired = new ArrayList<>();
     Map<DeviceVerdict, List<DeviceObservation>> kept = new LinkedHashMap<>();
-    Map<Optional<PeerId>, Integer> sharing = new HashMap<>();
+    Map<Optional<Issuer>, Integer> sharing = new HashMap<>();
     List<DeviceVerdict> verdicts = rows.stream().map(this::judge).toList();
     // Without its last row, a member would be listed as never seen.
     Map<String, Long> lastSeen = new HashMap<>();
@@ -195,7 +196,7 @@ final class DeviceJudge {
     DeviceObservation sign = later(later(connection, circuit), later(message, report));
     long seenAt = until(sign);
     PeerId device = row.get(0).device();
-    PeerId issuer = (sign == null ? row.get(0) : sign).issuer();
+    Issuer issuer = (sign == null ? row.get(0) : sign).issuer();
     boolean isLasting = report != null
         ? ((DeviceReport) report.detail()).isLasting()
         : isPinned(device)

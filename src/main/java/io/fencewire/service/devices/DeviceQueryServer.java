@@ -14,6 +14,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.devices.DeviceCodec.Pull;
@@ -135,7 +136,7 @@ final class DeviceQueryServer {
       return traces.step(query);
     }
     return (from.equals(list.registry().self().hub())
-            ? Future.succeededFuture(Optional.<PeerId>empty())
+            ? Future.succeededFuture(Optional.<Issuer>empty())
             : recorder.issuerOf(from))
         .compose(issuer -> {
           Authorizer policy = list.judge().policy();
@@ -300,7 +301,7 @@ final class DeviceQueryServer {
   }
 
   private static String nameOf(PolicyState state, PeerId node, List<DeviceObservation> row) {
-    PeerId issuer = state.issuerOf(node);
+    Issuer issuer = state.issuerOf(node);
     return state
         .current()
         .member(

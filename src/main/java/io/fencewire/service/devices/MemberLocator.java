@@ -64,7 +64,7 @@ final class MemberLocator {
       return nowhere("the network has no member of that name");
     }
     if (entries.stream()
-            .mapToLong(entry -> list.registry().devicesOf(entry.key()).size())
+            .mapToLong(entry -> list.registry().devicesOf(entry.key(), "").size())
             .sum()
         > SHARING_MAX) {
       return JsonObject.of(
@@ -76,7 +76,7 @@ final class MemberLocator {
     }
     List<List<DeviceObservation>> rows = entries.stream()
         .flatMap(entry -> entry.isInvitation()
-            ? list.registry().devicesOf(entry.key()).stream()
+            ? list.registry().devicesOf(entry.key(), "").stream()
             : Stream.of(entry.key()))
         .distinct()
         .map(list.registry()::row)

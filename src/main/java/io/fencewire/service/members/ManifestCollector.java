@@ -23,6 +23,7 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -230,10 +231,10 @@ final class ManifestCollector {
       taken.add(LogRange.of(batch));
       digests.add(owner.digest(batch));
       authors.add(batch.log().author());
-      PeerId issuer = batch.issuer();
+      Issuer issuer = batch.issuer();
       if (issuer != null) {
         authorsByIssuer
-            .computeIfAbsent(issuer, none -> new LinkedHashSet<>())
+            .computeIfAbsent(issuer.key(), none -> new LinkedHashSet<>())
             .add(batch.log().author());
       }
       topics.add(batch.topic());

@@ -18,6 +18,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.text.Normalizer;
@@ -287,7 +288,8 @@ public final class OwnerSession {
               .recover(problem -> Future.failedFuture(explainRemoval(member, problem)));
         })
         .compose(done -> {
-          MemberStatus fleet = store.policy().entry(node == null ? null : survey.issuerOf(node));
+          MemberStatus fleet =
+              store.policy().entry(node == null ? null : Issuer.keyOf(survey.issuerOf(node)));
           if (fleet.isActive() || fleet.state() == MemberState.SUSPENDED) {
             warn("the invitation of '" + fleet.name()
                 + "' is still open, so this device can join again with a new key. To end it, pin '"
@@ -372,7 +374,10 @@ public final class OwnerSession {
   private Set<MemberState> states(String member, Policy policy) {
     return select(writer.draft(), member).stream()
         .map(one -> policy
-            .entry(policy.entry(one).equals(MemberStatus.UNKNOWN) ? survey.issuerOf(one) : one)
+            .entry(
+                policy.entry(one).equals(MemberStatus.UNKNOWN)
+                    ? Issuer.keyOf(survey.issuerOf(one))
+                    : one)
             .state())
         .collect(Collectors.toSet());
   }
@@ -391,7 +396,8 @@ public final class OwnerSession {
       return batch -> batch.author().equals(node);
     }
     Set<PeerId> keys = new HashSet<>(keysOf(member, withRemoved));
-    return batch -> keys.contains(policy.lists(batch.author()) ? batch.author() : batch.issuer());
+    return batch ->
+        keys.contains(policy.lists(batch.author()) ? batch.author() : Issuer.keyOf(batch.issuer()));
   }
 
   /** Ends the invitations of these members, and lists the nodes that have used them. */
@@ -407,10 +413,10 @@ public final class OwnerSession {
     };
     Predicate<PeerId> isHub = node -> !survey.isEdge(node);
     Supplier<Future<?>> addMet = () -> survey
-        .verify(node -> survey.issuersOf(node).anyMatch(used::containsKey))
+        .verify(node -> survey.issuersOf(node).map(Issuer::key).anyMatch(used::containsKey))
         .map(done -> {
           for (MemberNode node : survey.nodes()) {
-            Set<PeerId> nodes = used.get(node.certificate().issuer());
+            Set<PeerId> nodes = used.get(Issuer.keyOf(node.certificate().issuer()));
             if (nodes != null) {
               nodes.add(node.identity());
             }
@@ -442,7 +448,7 @@ public final class OwnerSession {
           poll.silent.putAll(hubs.silent);
           // An author with another invitation must not get its old rights back.
           used.forEach((invitation, nodes) -> collector.authors(invitation).stream()
-              .filter(node -> survey.issuersOf(node).allMatch(invitation::equals))
+              .filter(node -> survey.issuersOf(node).allMatch(Issuer.of(invitation)::equals))
               .forEach(nodes::add));
           used.values().forEach(nodes -> nodes.removeIf(store.policy()::lists));
           List<String> unused = used.entrySet().stream()

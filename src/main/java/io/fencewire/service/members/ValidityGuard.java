@@ -203,7 +203,7 @@ final class ValidityGuard {
                 && survey.wasMet(node)
                 && survey
                     .issuersOf(node)
-                    .allMatch(issuer -> after.entry(issuer).state() == MemberState.REMOVED)));
+                    .allMatch(issuer -> after.entry(issuer.key()).state() == MemberState.REMOVED)));
     return keep(
         draft,
         collector.digests(),
