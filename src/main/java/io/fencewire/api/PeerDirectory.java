@@ -16,6 +16,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.OpenRequestLimiter;
@@ -272,7 +273,9 @@ final class PeerDirectory {
   }
 
   private static boolean isForPeers(String topic) {
-    return topic.startsWith(TopicMessage.OF_NODES) && !topic.startsWith(TopicMessage.OF_KEEPERS);
+    return topic.startsWith(TopicMessage.OF_NODES)
+        && !topic.startsWith(TopicMessage.OF_KEEPERS)
+        && EnrollerEntry.nameIn(topic) == null;
   }
 
   private Future<Reached> reach(Reach wanted) {

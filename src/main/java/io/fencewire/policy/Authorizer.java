@@ -14,6 +14,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,8 @@ public final class Authorizer {
   private final Bytes networkId;
   private final Map<Manifest.Name, Manifest> manifests = new LinkedHashMap<>();
   private final List<Manifest.Name> missing = new ArrayList<>();
+  // The prefixes of the topics of those manifests that this node neither has nor needs.
+  private final List<String> skippedTopics = new ArrayList<>();
 
   // While a manifest is missing: the last complete authorizer since the start, if there was one.
   private final @Nullable Authorizer settled;
@@ -55,19 +59,35 @@ public final class Authorizer {
     this(policy, known, null);
   }
 
-  /** Follows another one. Keeps those of the manifests that the policy names. */
   Authorizer(
       @Nullable Policy policy, Map<Manifest.Name, Manifest> known, @Nullable Authorizer before) {
+    this(policy, known, before, name -> true);
+  }
+
+  /**
+   * Follows another one. Keeps those of the manifests that the policy names.
+   *
+   * @param policy with its seals
+   * @param isNeeded whether a manifest that is not here counts as missing
+   */
+  Authorizer(
+      @Nullable Policy policy,
+      Map<Manifest.Name, Manifest> known,
+      @Nullable Authorizer before,
+      Predicate<Manifest.Name> isNeeded) {
     this.policy = policy;
     this.networkId = policy == null ? Bytes.EMPTY : policy.network().id();
-    for (Manifest.Name name :
-        policy == null ? List.<Manifest.Name>of() : policy.content().manifests()) {
-      Manifest manifest = known.get(name);
-      if (manifest == null) {
-        missing.add(name);
-      } else {
-        manifests.put(name, manifest);
-      }
+    if (policy != null) {
+      Stream.concat(policy.content().manifests().stream(), policy.sealNames()).forEach(name -> {
+        Manifest manifest = known.get(name);
+        if (manifest != null) {
+          manifests.put(name, manifest);
+        } else if (isNeeded.test(name)) {
+          missing.add(name);
+        } else if (policy.content().manifests().contains(name)) {
+          skippedTopics.addAll(policy.delegation().topicsOf(name));
+        }
+      });
     }
     this.settled =
         missing.isEmpty() || before == null ? null : before.isComplete() ? before : before.settled;
@@ -92,12 +112,12 @@ public final class Authorizer {
     return Collections.unmodifiableMap(manifests);
   }
 
-  /** Those that are not. */
+  /** Those that are not, and that this node needs. */
   public List<Manifest.Name> missingManifests() {
     return Collections.unmodifiableList(missing);
   }
 
-  /** Whether it has a policy and all its manifests. */
+  /** Whether it has a policy, and all of its manifests that this node needs. */
   public boolean isComplete() {
     return policy != null && missing.isEmpty();
   }
@@ -105,6 +125,11 @@ public final class Authorizer {
   /** See {@link Policy#member}. */
   public MemberStatus member(PeerId node, @Nullable Issuer issuer) {
     return policy == null ? MemberStatus.UNKNOWN : policy.member(node, issuer);
+  }
+
+  /** The same for a hub. Only the owner can name one, so no enroller's grant counts. */
+  MemberStatus listedMember(PeerId node, @Nullable Issuer issuer) {
+    return member(node, issuer == null || issuer.isNamed() ? null : issuer);
   }
 
   /** Why a node may not do this now; null if it may. */
@@ -120,6 +145,12 @@ public final class Authorizer {
               member,
               "may not publish on '" + topic + "': the owner is taking that right away")
           : null;
+    }
+    if (policy != null
+        && right != Right.PUBLISH
+        && topic.equals(Right.MEMBERS)
+        && policy.missingSeal(node, issuer) != null) {
+      return null; // that node may be the only one from which the seal can be fetched
     }
     return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
   }
@@ -148,7 +179,8 @@ public final class Authorizer {
     MemberStatus member = member(node, issuer);
     return policy == null
         ? TopicFilter.ALL
-        : ReadScope.of(policy.publishes(member.role()), node, member.name()).topics();
+        : ReadScope.of(policy.publishes(member.role()), node, member.name(), policy.knowsLevels())
+            .topics();
   }
 
   /** Whether the policy can limit what a member reads. */
@@ -170,7 +202,7 @@ public final class Authorizer {
     MemberStatus member = member(one.node, one.issuer);
     return policy == null || !member.isActive()
         ? ReadScope.NONE
-        : ReadScope.of(policy.reads(member.role()), one.node, member.name());
+        : ReadScope.of(policy.reads(member.role()), one.node, member.name(), policy.knowsLevels());
   }
 
   /** Why a node may not read a topic, or any topic of a pattern; null if it may. */
@@ -215,7 +247,16 @@ public final class Authorizer {
         return Verdict.VALID;
       }
     }
-    return isComplete() ? Verdict.VOID : Verdict.UNDECIDED;
+    return isComplete() && !mayBeSkipped(batch.log().author(), batch.issuer(), batch.topic())
+        ? Verdict.VOID
+        : Verdict.UNDECIDED;
+  }
+
+  /** Whether a manifest or a seal that this node does not fetch may keep such a batch valid. */
+  private boolean mayBeSkipped(PeerId author, @Nullable Issuer issuer, String topic) {
+    Manifest.Name seal = policy == null ? null : policy.missingSeal(author, issuer);
+    return (seal != null && !missing.contains(seal))
+        || skippedTopics.stream().anyMatch(topic::startsWith);
   }
 
   /**
@@ -225,6 +266,7 @@ public final class Authorizer {
   public boolean isVoid(Batch batch) {
     return policy != null
         && judge(batch) != Verdict.VALID
+        && !mayBeSkipped(batch.log().author(), batch.issuer(), batch.topic())
         && (settled == null || settled.isVoid(batch));
   }
 
@@ -232,6 +274,7 @@ public final class Authorizer {
   public boolean isVoid(PeerId author, @Nullable Issuer issuer, String topic, Bytes digest) {
     return policy != null
         && !policy.permits(author, issuer, topic)
+        && !mayBeSkipped(author, issuer, topic)
         && (digest.size() != Manifest.DIGEST_SIZE
             || manifests.values().stream().noneMatch(one -> one.has(digest.toArray())))
         && (settled == null || settled.isVoid(author, issuer, topic, digest));

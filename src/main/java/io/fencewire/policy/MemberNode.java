@@ -1,6 +1,7 @@
 package io.fencewire.policy;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.WireException;
@@ -11,6 +12,11 @@ import io.fencewire.protocol.wire.WireException;
  * @param isReplica whether it stores messages on disk. That claim is unsigned
  */
 public record MemberNode(PeerId identity, MemberCertificate certificate, boolean isReplica) {
+  /** Whether its certificate is an enroller's. */
+  public boolean isEnrolled() {
+    return certificate.grant().size() > Batch.CERTIFICATE_SIZE;
+  }
+
   /** Writes all but the identity. */
   public void encodeClaims(ByteWriter out) {
     certificate.encode(isReplica, out);

@@ -27,12 +27,12 @@ public final class PurgeMark {
   public static boolean isPurged(PolicyState state, PeerId author) {
     Authorizer current = state.current();
     Policy policy = current.policy();
-    PeerId key = policy == null || policy.lists(author)
+    Issuer issuer = state.namingIssuerOf(author);
+    PeerId key = policy == null || policy.lists(author) || policy.enrollerOf(author, issuer) != null
         ? author
-        : Issuer.keyOf(state.namingIssuerOf(author));
-    return policy != null
-        && key != null
-        && policy.entry(key).state() == MemberState.REMOVED
+        : Issuer.keyOf(issuer);
+    return key != null
+        && current.member(author, issuer).state() == MemberState.REMOVED
         && current.manifests().values().stream().anyMatch(one -> one.has(of(key).toArray()));
   }
 }

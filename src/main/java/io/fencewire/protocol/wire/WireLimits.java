@@ -40,6 +40,7 @@ public enum WireLimits implements FrameLimits {
         case TOPICS -> ID + TopicFilter.BYTES_MAX;
         case POLICY -> ID + 4 + PolicyMessage.BYTES_MAX;
         case UPLINK -> ID + 3 + UplinkStatus.HUBS_MAX * 32;
+        case ENROLMENT -> ID + 4 + EnrolmentMessage.BYTES_MAX;
       };
     }
   },

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,11 @@ final class DeviceJudge {
     return hubs.stream().allMatch(hub -> hub.phase() == Phase.CURRENT);
   }
 
+  /** Whether this hub has run long enough to have met any other that runs. */
+  boolean hasMetItsHubs() {
+    return now - startedAt > CHANGE_MILLIS;
+  }
+
   /** The devices of the list: those of these rows, and the members of the policy that have none. */
   List<DeviceVerdict> list(List<List<DeviceObservation>> rows) {
     List<DeviceVerdict> listed = new ArrayList<>();
@@ -106,7 +112,10 @@ final class DeviceJudge {
     for (PolicyEntry entry :
         current == null ? List.<PolicyEntry>of() : current.content().entries()) {
       MemberStatus member = entry.member();
-      if (member.isActive() && !hubRoles.contains(member.role()) && seen.add(member.name())) {
+      if (member.isActive()
+          && !Objects.requireNonNull(current).isOfApplicants(entry)
+          && !hubRoles.contains(member.role())
+          && seen.add(member.name())) {
         listed.add(new DeviceVerdict(
             entry.key(),
             null,

@@ -76,11 +76,7 @@ public final class PeerRightsClient {
   /** What this node may read. */
   ReadScope ownScope() {
     PolicyState state = bus.policy();
-    return state == null
-        ? ReadScope.ALL
-        : known
-            .computeIfAbsent(state.self().identity(), self -> of(self, state.issuerOf(self)))
-            .scope();
+    return state == null ? ReadScope.ALL : state.readScope();
   }
 
   public PeerRights of(PeerId peer, @Nullable Issuer issuer) {

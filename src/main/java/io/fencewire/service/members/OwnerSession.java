@@ -11,6 +11,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -85,6 +86,11 @@ public final class OwnerSession {
   }
 
   // Commands.
+
+  /** The commands for enrollers and their nodes. */
+  public FleetSession fleet() {
+    return new FleetSession(this, store, options, owner, writer, validity);
+  }
 
   /**
    * A change that takes nothing from any member. It needs no network while the owner has met no
@@ -395,6 +401,17 @@ public final class OwnerSession {
     if (node != null) {
       return batch -> batch.author().equals(node);
     }
+    String name = Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
+    if (policy.enrollers().stream().anyMatch(enroller -> enroller.covers(name))) {
+      // A seal may have made its grant unknown.
+      return batch -> {
+        Issuer grant = batch.issuer();
+        EnrollerEntry enroller = grant == null ? null : policy.enroller(grant.key());
+        return grant != null && enroller != null
+            ? name.equals(enroller.prefix() + grant.name())
+            : policy.entry(batch.author()).name().equals(name);
+      };
+    }
     Set<PeerId> keys = new HashSet<>(keysOf(member, withRemoved));
     return batch ->
         keys.contains(policy.lists(batch.author()) ? batch.author() : Issuer.keyOf(batch.issuer()));
@@ -431,7 +448,7 @@ public final class OwnerSession {
         .compose(done -> {
           // A stored batch also shows that its author has used the invitation.
           ManifestCollector collector =
-              ManifestCollector.between(owner, store.policy(), writer.preview(change));
+              ManifestCollector.between(owner, store.policy(), writer.preview(change), List.of());
           return hubs.readAll(isHub, collector::collect)
               .compose(read -> addMet.get())
               .map(collector);
@@ -587,7 +604,7 @@ public final class OwnerSession {
   }
 
   /** Ends a change that is in force. Unless it is forced, it fails if a carrier was not read. */
-  private Future<OwnerReport> finishChange(String done) {
+  Future<OwnerReport> finishChange(String done) {
     return finish().map(report -> {
       if (poll.isComplete()) {
         return report;
@@ -622,7 +639,7 @@ public final class OwnerSession {
         });
   }
 
-  private Future<OwnerReport> finish() {
+  Future<OwnerReport> finish() {
     if (state.lastFork() != null) {
       warn(
           "a node claims policy " + state.lastFork()

@@ -46,6 +46,7 @@ class WireLimitsTest {
     "STREAM_RESET, 11, 0",
     "POLICY, 131078, 0",
     "UPLINK, 261, 0",
+    "ENROLMENT, 4102, 0",
   })
   void eachProfileHasALimitForEachType(MessageType type, int inPrivate, int inAleo) {
     assertThat(WireLimits.PRIVATE.max(type)).isEqualTo(inPrivate);
@@ -111,6 +112,7 @@ class WireLimitsTest {
                 .toArray()),
             digest -> Bytes.wrap(new byte[64])),
         new PolicyMessage(body),
+        new EnrolmentMessage(Bytes.wrap(new byte[EnrolmentMessage.BYTES_MAX])),
         new UplinkStatus(
             true,
             true,
