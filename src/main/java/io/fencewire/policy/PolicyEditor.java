@@ -50,7 +50,7 @@ public final class PolicyEditor {
   /** Additions stop here. The rest of a policy is left for manifests and removals. */
   static final int ADDED_BYTES_MAX = 112 * 1024;
 
-  private static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
+  static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
   private static final String IDENTITY = "[0-9a-fA-F]{64}";
   private static final long NUMBER_MAX = 0xffffffffL;
 

@@ -81,6 +81,23 @@ class EnrollerPolicyTest {
   }
 
   @Test
+  void aLimitIsNearWhileThePolicyStillTakesAdditions() {
+    PolicyEditor editor = PolicyEditor.after(DELEGATED);
+    for (int i = DELEGATED.content().roles().size(); i < 51; i++) {
+      editor.setRole(new RoleRights("role" + i, List.of(), List.of(), List.of()));
+    }
+    assertThat(PolicyUsage.nearLimits(editor.sign(OWNER))).isEmpty();
+
+    editor.setRole(new RoleRights("last", List.of(), List.of(), List.of()));
+    for (int i = 0; i < 2_100; i++) {
+      editor.add(id(10_000 + i), false, "device-" + i, "host");
+    }
+    assertThat(PolicyUsage.nearLimits(editor.sign(OWNER)))
+        .extracting(PolicyUsage::unit)
+        .containsExactly("bytes", "roles");
+  }
+
+  @Test
   void rightsUseEachLevelOfANameAndAShorterNameMatchesNothing() {
     ReadScope scope = new Authorizer(DELEGATED, Map.of()).readScope(id(1), grant(7, "oslo/17"));
     assertThat(scope.topics())
