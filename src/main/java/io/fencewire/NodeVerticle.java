@@ -222,7 +222,6 @@ public final class NodeVerticle extends VerticleBase {
       identity = known;
       CorrettoAccelerator.loadLater(vertx);
       made.identity(known.peerId());
-      given.mustSuitEnrolment(hasKeyFile);
       return join(given, known, hasKeyFile).compose(chosen -> assemble(chosen, known));
     });
   }
@@ -262,8 +261,7 @@ public final class NodeVerticle extends VerticleBase {
             invitation,
             Ed25519Identity::fromSeed,
             known,
-            given.journal().folder() != null,
-            given.member().enrolment().applies());
+            given.journal().folder() != null);
         if (store == null) { // else a member whose volume is missing would serve strangers
           throw new ConfigurationException(
               "network.folder = " + given.memberFolder()

@@ -15,7 +15,6 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
-import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -63,7 +62,7 @@ final class GossipLink {
   private final SendWindow window;
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
-  private @Nullable Issuer issuer;
+  private @Nullable PeerId issuer;
   private ReadScope scope = ReadScope.ALL;
   private @Nullable TopicFilter requested;
   private @Nullable TopicFilter filter;
@@ -187,11 +186,11 @@ final class GossipLink {
 
   /** The key that has signed the peer's certificate; null if it has none. */
   @Nullable
-  Issuer issuer() {
+  PeerId issuer() {
     return issuer;
   }
 
-  void setIssuer(@Nullable Issuer key) {
+  void setIssuer(@Nullable PeerId key) {
     issuer = key;
   }
 

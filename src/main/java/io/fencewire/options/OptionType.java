@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -79,20 +78,14 @@ record OptionType<T>(
 
   /** An invitation, or an empty string for none. */
   static OptionType<String> invitation() {
-    return secret(
-        "an invitation, as 'member invite' prints it",
-        text ->
-            Invitation.parse(text, Invitation.Kind.INVITATION).encode(Invitation.Kind.INVITATION));
-  }
-
-  /** A secret in its usual form, which {@link InvitationMasker} knows, or an empty string for none. */
-  static OptionType<String> secret(String form, UnaryOperator<String> normalizer) {
-    return asGiven(form, text -> {
+    return asGiven("an invitation, as 'member invite' prints it", text -> {
       if (text.equals(InvitationMasker.MASK)) {
         throw new WrongItem("this is the mask that 'fencewire config' prints in its place", null);
       }
       try {
-        return text.isEmpty() ? text : normalizer.apply(text);
+        return text.isEmpty()
+            ? text
+            : Invitation.parse(text, Invitation.Kind.INVITATION).encode(Invitation.Kind.INVITATION);
       } catch (IllegalArgumentException wrong) {
         throw new WrongItem(String.valueOf(wrong.getMessage()), wrong);
       }

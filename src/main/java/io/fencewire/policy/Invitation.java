@@ -38,8 +38,7 @@ public record Invitation(
   public enum Kind {
     INVITATION("fwinv", "the invitation"),
     OWNER_KEY("fwowner", "the owner key"),
-    ROOT_KEY("fwroot", "the root key"),
-    ENROLLER_KEY("fwenrol", "an enroller's key");
+    ROOT_KEY("fwroot", "the root key");
 
     private final String prefix;
     private final String noun;

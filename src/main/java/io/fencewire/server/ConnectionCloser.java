@@ -225,9 +225,7 @@ final class ConnectionCloser {
     if (connection.hasToken()) {
       port.ended(connection, wasLive, ending);
     } else if (connection.isProven()) {
-      if (!connection.membership().isEnrolling()) {
-        port.abandoned(connection.handshake().proven(), ending);
-      }
+      port.abandoned(connection.handshake().proven(), ending);
     } else if (!connection.wasDialled() && !isProbe) {
       port.turnedAway(connection, ending);
     }

@@ -35,8 +35,7 @@ class RightLossTest {
     assertThat(reaches("orders*", wanting("orders.1").plus(wanting("prices")))).isTrue();
     assertThat(reaches("orders", NodeProfile.of(NODE, null, ReadScope.ALL))).isTrue();
     assertThat(reaches(
-            "orders",
-            NodeProfile.of(NODE, null, ReadScope.of(List.of("prices"), NODE, "a", false))))
+            "orders", NodeProfile.of(NODE, null, ReadScope.of(List.of("prices"), NODE, "a"))))
         .isFalse();
     assertThat(reaches(
             "t999",

@@ -12,7 +12,6 @@ import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Update;
 import io.fencewire.protocol.wire.GroupMessage.Updated;
-import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -30,7 +29,7 @@ final class HubConnector {
   // Whether its connection has shown a release with standbys, and the invitation key of its
   // certificate.
   private boolean isIdentified;
-  private @Nullable Issuer issuer;
+  private @Nullable PeerId issuer;
   private int version;
 
   HubConnector(NetworkPort network, GroupAccess access, PeerId hub) {
@@ -63,7 +62,7 @@ final class HubConnector {
     return version < GroupMessage.FSYNC_SINCE;
   }
 
-  private Future<Optional<Issuer>> identify() {
+  private Future<Optional<PeerId>> identify() {
     return network
         .network()
         .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)

@@ -120,9 +120,7 @@ public sealed interface RoleAnswer extends BusRecord {
       /** The node is closing. */
       CLOSING,
       /** The publish queue is full. */
-      QUEUE_FULL,
-      /** The node has no grant yet. */
-      NOT_ENROLLED
+      QUEUE_FULL
     }
 
     /** So many messages were not queued. */

@@ -57,9 +57,7 @@ public enum MessageType {
   /** The policy of a private network. */
   POLICY(272, PolicyMessage.class, PolicyMessage::decode),
   /** Whether a hub or a gateway can serve its edge nodes. */
-  UPLINK(273, UplinkStatus.class, UplinkStatus::decode),
-  /** A step of an enrolment. */
-  ENROLMENT(274, EnrolmentMessage.class, EnrolmentMessage::decode);
+  UPLINK(273, UplinkStatus.class, UplinkStatus::decode);
 
   /** Reads the body of a message. */
   private interface Decoder {
@@ -114,8 +112,7 @@ public enum MessageType {
   /** Whether a connection with this extension version has it. */
   public boolean isIn(int extensions) {
     int since = id >= FRAGMENT.id ? 4 : 1;
-    return !isExtension()
-        || extensions >= (id >= UPLINK.id ? UplinkStatus.EXTENSIONS_SINCE : since);
+    return !isExtension() || extensions >= (this == UPLINK ? UplinkStatus.EXTENSIONS_SINCE : since);
   }
 
   /** The type with this id, or null if there is none. */

@@ -4,7 +4,6 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
-import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.devices.DeviceObservation.Detail;
@@ -108,7 +107,7 @@ final class DeviceCodec {
           .constant(one.kind())
           .u16(observers.indexOf(one.observer()))
           .u64(one.number());
-      Issuer.encode(one.issuer(), out);
+      writeKey(one.issuer(), out);
       out.u64(Math.min(AGE_MAX, Math.max(0, now - one.at())));
       if (one.detail() instanceof Route route) {
         writeKey(route.via(), out);
@@ -135,7 +134,7 @@ final class DeviceCodec {
       Kind kind = in.constant(Kind.values(), "kind of observation");
       int observer = in.u16("observer");
       long number = in.u64("number");
-      Issuer issuer = Issuer.decode(in);
+      PeerId issuer = optionalKey(in);
       long age = in.u64("age");
       if (observer >= observers.size() || age < 0 || age > AGE_MAX) {
         throw new WireException("an observation has observer " + observer + " of "

@@ -2,7 +2,6 @@ package io.fencewire.service.devices;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.Issuer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,7 @@ record DeviceObservation(
     Kind kind,
     Observer observer,
     long number,
-    @Nullable Issuer issuer,
+    @Nullable PeerId issuer,
     long at,
     Detail detail,
     long version) {

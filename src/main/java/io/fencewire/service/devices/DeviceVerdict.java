@@ -3,7 +3,6 @@ package io.fencewire.service.devices;
 import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.Issuer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DeviceVerdict(
     PeerId device,
-    @Nullable Issuer issuer,
+    @Nullable PeerId issuer,
     MemberStatus member,
     Cause cause,
     boolean isLasting,

@@ -1,7 +1,6 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.common.BoundedMap;
@@ -11,8 +10,6 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -31,11 +28,11 @@ public final class PeerRightsClient {
   /** A node with one certificate. */
   public final class PeerRights {
     private final PeerId peer;
-    private final @Nullable Issuer issuer;
+    private final @Nullable PeerId issuer;
     private @Nullable PolicyVersion version;
     private ReadScope scope = ReadScope.NONE;
 
-    private PeerRights(PeerId peer, @Nullable Issuer issuer) {
+    private PeerRights(PeerId peer, @Nullable PeerId issuer) {
       this.peer = peer;
       this.issuer = issuer;
     }
@@ -44,7 +41,7 @@ public final class PeerRightsClient {
       return peer;
     }
 
-    public @Nullable Issuer issuer() {
+    public @Nullable PeerId issuer() {
       return issuer;
     }
 
@@ -76,10 +73,14 @@ public final class PeerRightsClient {
   /** What this node may read. */
   ReadScope ownScope() {
     PolicyState state = bus.policy();
-    return state == null ? ReadScope.ALL : state.readScope();
+    return state == null
+        ? ReadScope.ALL
+        : known
+            .computeIfAbsent(state.self().identity(), self -> of(self, state.issuerOf(self)))
+            .scope();
   }
 
-  public PeerRights of(PeerId peer, @Nullable Issuer issuer) {
+  public PeerRights of(PeerId peer, @Nullable PeerId issuer) {
     return new PeerRights(peer, issuer);
   }
 
@@ -101,9 +102,8 @@ public final class PeerRightsClient {
             DirectMessage.ISSUER_TOPIC,
             Buffer.buffer(),
             Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
-        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))))
-        .map(issuer -> {
-          PeerRights found = of(peer, issuer.orElse(null));
+        .map(key -> {
+          PeerRights found = of(peer, key.length() == 0 ? null : PeerId.of(key.getBytes()));
           known.put(peer, found);
           return found;
         });

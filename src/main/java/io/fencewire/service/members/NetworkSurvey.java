@@ -14,7 +14,6 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.RightLoss;
-import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -111,7 +110,7 @@ final class NetworkSurvey {
   }
 
   @Nullable
-  Issuer issuerOf(PeerId node) {
+  PeerId issuerOf(PeerId node) {
     MemberNode known = nodes.get(node);
     return known == null ? state.issuerOf(node) : known.certificate().issuer();
   }
@@ -194,7 +193,7 @@ final class NetworkSurvey {
   }
 
   /** The invitations that a node is said to have used. */
-  Stream<Issuer> issuersOf(PeerId node) {
+  Stream<PeerId> issuersOf(PeerId node) {
     return claimsOf(node)
         .flatMap(one -> Stream.ofNullable(one.certificate().issuer()))
         .distinct();
@@ -416,8 +415,7 @@ final class NetworkSurvey {
         .max(Comparator.comparing((MemberNode one) -> isOnline(node)
                 && state.current().member(node, one.certificate().issuer()).isActive())
             .thenComparing(one -> Objects.requireNonNull(sources.get(one)))
-            .thenComparing(
-                one -> positions.getOrDefault(Issuer.keyOf(one.certificate().issuer()), -1)))
+            .thenComparing(one -> positions.getOrDefault(one.certificate().issuer(), -1)))
         .ifPresent(best -> nodes.put(
             node,
             sources.get(best) == Source.NODE

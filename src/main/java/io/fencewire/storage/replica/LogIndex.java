@@ -8,7 +8,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ public final class LogIndex {
   private long keptEnd;
   private long endPublishedAt = Long.MAX_VALUE;
   private long endTime;
-  private @Nullable Issuer issuer;
+  private @Nullable PeerId issuer;
   private boolean isIssuerKnown;
 
   // What the replicas have.
@@ -130,7 +129,7 @@ public final class LogIndex {
   }
 
   /** This key has certified the author of the highest batch; null if none has. */
-  void issuerKnown(@Nullable Issuer key) {
+  void issuerKnown(@Nullable PeerId key) {
     issuer = key;
     isIssuerKnown = true;
   }

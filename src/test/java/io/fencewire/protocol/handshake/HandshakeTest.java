@@ -158,10 +158,11 @@ class HandshakeTest {
     Set<MessageType> tried = EnumSet.noneOf(MessageType.class);
     for (Way way : WAYS) {
       for (WireMessage message : messagesOfEveryType()) {
-        boolean isAllowedAside = isAside(message) && way.wanted() == MessageType.VERDICT;
+        boolean isAllowedPolicy =
+            message.type() == MessageType.POLICY && way.wanted() == MessageType.VERDICT;
         if (message.type() != way.wanted()
             && message.type() != MessageType.DISCONNECT
-            && !isAllowedAside) {
+            && !isAllowedPolicy) {
           assertFails(along(way), message, CloseReason.PROTOCOL_VIOLATION, CloseOrigin.SERVER);
           tried.add(message.type());
         }
@@ -197,16 +198,11 @@ class HandshakeTest {
     assertThat(responder.isComplete()).isFalse();
   }
 
-  /** The handshake passes these on, and the server decides whether they are in turn. */
-  private static boolean isAside(WireMessage message) {
-    return message.type() == MessageType.POLICY || message.type() == MessageType.ENROLMENT;
-  }
-
   @Test
-  void aCompleteResponderTakesOnlyAPolicyAStepOfAnEnrolmentOrADisconnect() throws Exception {
+  void aCompleteResponderTakesOnlyAPolicyOrADisconnect() throws Exception {
     Handshake responder = along(new Way(false, 2, MessageType.VERDICT));
     for (WireMessage message : messagesOfEveryType()) {
-      if (!isAside(message) && message.type() != MessageType.DISCONNECT) {
+      if (message.type() != MessageType.POLICY && message.type() != MessageType.DISCONNECT) {
         assertThat(catchThrowableOfType(HandshakeException.class, () -> tell(responder, message))
                 .reason())
             .isEqualTo(CloseReason.PROTOCOL_VIOLATION);
