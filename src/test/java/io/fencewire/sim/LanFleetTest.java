@@ -70,7 +70,7 @@ class LanFleetTest {
       for (ReplicaHost host : site.nodes) {
         for (int i = 0; i < 4; i++) {
           FleetSchedule.app(host)
-              .after(i * SECOND / 2, () -> FleetSchedule.app(host).publish("busy"));
+              .after(i * SECOND / 2, () -> FleetSchedule.app(host).publishValue("busy"));
         }
       }
       site.run(2);

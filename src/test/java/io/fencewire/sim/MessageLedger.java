@@ -74,6 +74,15 @@ final class MessageLedger {
    * applications find the fields by their offsets.
    */
   Buffer newBody(PeerId author, String topic) {
+    return newBody(author, topic, 20, 500, 1_200);
+  }
+
+  /** A body of a fixed size that sets key 1. */
+  Buffer newValue(PeerId author, String topic) {
+    return newBody(author, topic, 500).setString(0, "{\"key\":1,\"gone\":false");
+  }
+
+  private Buffer newBody(PeerId author, String topic, long... paddings) {
     Choices choices = world.choices();
     Buffer body = Buffer.buffer("%s\"key\":%d,\"gone\":%s,\"n\":%d,\"pad\":\"%s\"}"
         .formatted(
@@ -81,7 +90,7 @@ final class MessageLedger {
             choices.pick(KEYS),
             choices.oneIn(5) ? "true " : "false",
             SERIAL_BASE + writes.size(),
-            " ".repeat(scale * (int) choices.among(20, 500, 1_200))));
+            " ".repeat(scale * (int) choices.among(paddings))));
     writes.add(new Write(author, topic, body, world.now()));
     return body;
   }

@@ -86,8 +86,17 @@ final class ReplicaApp {
   }
 
   void publish(String topic) {
+    publish(topic, network.ledger.newBody(host.node.identity().peerId(), topic));
+  }
+
+  /** Publishes a value of a fixed size, which is never a removal. So no random draw decides a test. */
+  void publishValue(String topic) {
+    publish(topic, network.ledger.newValue(host.node.identity().peerId(), topic));
+  }
+
+  private void publish(String topic, Buffer body) {
     peers
-        .publish(topic, network.ledger.newBody(host.node.identity().peerId(), topic))
+        .publish(topic, body)
         .onFailure(problem -> host.note(() -> "can't publish: " + problem))
         .onSuccess(id -> {
           host.note(() -> "has published " + MessageLedger.name(id) + " on " + topic);

@@ -30,7 +30,7 @@ class VoidMessageTest {
   void publish() {
     till.host.start();
     fleet.run(3);
-    till.order(0);
+    till.host.app().after(0, () -> till.host.app().publishValue(OwnedFleet.ORDERS));
     fleet.run(3);
     order = hub.storedIds(OwnedFleet.ORDERS).iterator().next();
     till.host.crash(false);
