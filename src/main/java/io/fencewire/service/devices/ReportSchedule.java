@@ -7,6 +7,7 @@ final class ReportSchedule {
   static final long PAUSE_MILLIS = 60_000;
   static final long DAY_MILLIS = 24 * 3_600_000L;
   private static final long RETRY_MIN_MILLIS = 2_000;
+  private static final long UNLISTED_EARLY_MILLIS = 16_000;
   private static final long UNLISTED_MAX_MILLIS = 3_600_000;
 
   private @Nullable DeviceReport confirmed;
@@ -34,9 +35,11 @@ final class ReportSchedule {
 
   /** No peer that was asked keeps a list. The device may not know its hubs yet, or they may be upgraded later. Returns the backoff. */
   long refused(DeviceReport report, long now) {
+    // A device learns its hubs within seconds. Later tries are rare, because each may open a
+    // relayed connection.
     repeatMillis = repeatMillis == DAY_MILLIS
         ? RETRY_MIN_MILLIS
-        : Math.min(UNLISTED_MAX_MILLIS, 2 * repeatMillis);
+        : repeatMillis < UNLISTED_EARLY_MILLIS ? 2 * repeatMillis : UNLISTED_MAX_MILLIS;
     confirmed = report;
     confirmedAt = now;
     notBefore = now + Math.min(PAUSE_MILLIS, repeatMillis);
