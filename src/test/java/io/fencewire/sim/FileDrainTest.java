@@ -44,6 +44,8 @@ class FileDrainTest {
     ReplicaHost other = net.startHub(1);
     fleet.startAuthor();
     FileReference file = fleet.publish("v1").get(0);
+    net.run(10);
+    assertThat(fleet.stored(hub)).containsExactly("v1");
     assertThat(fleet.stored(other)).containsExactly("v1");
     fleet.author.crash(false);
     other.crash(false);

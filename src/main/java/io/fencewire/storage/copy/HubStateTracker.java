@@ -194,6 +194,9 @@ public final class HubStateTracker {
     private @Nullable Listing listing;
     private HubComparison.@Nullable Round compared;
     private final StoreExchange first = new StoreExchange();
+    // The store whose catalog stands for the hub. With 0, the JVM that has the connection would
+    // answer, which may be another.
+    private long firstStore;
     private final Map<Long, StoreExchange> further = new TreeMap<>();
     private long askedAt = TaskScheduler.NEVER;
     // When this store has last listed its content for that hub.
@@ -220,7 +223,7 @@ public final class HubStateTracker {
       if (!first.isAsking && clock.now() >= dueAt) {
         askedAt = clock.now();
         dueAt = askedAt + ROUND_MILLIS;
-        ask(0, first, logsWithLackingFiles());
+        ask(firstStore, first, logsWithLackingFiles());
       }
       resolve();
       if (!first.isAsking) {
@@ -232,7 +235,7 @@ public final class HubStateTracker {
       return List.copyOf(comparison.filesToFetch(HubStateRequest.LOGS_MAX).keySet());
     }
 
-    /** Asks the store with this number; 0 is the one that answers for the hub. */
+    /** Asks the store with this number, or any store with 0. */
     private void ask(long number, StoreExchange store, List<LogId> logs) {
       long sentAt = clock.now();
       HubStateReply before = store.last;
@@ -248,6 +251,10 @@ public final class HubStateTracker {
               answer -> {
                 task.soon();
                 store.isAsking = false;
+                if (before != null && store.last == null) {
+                  return; // the reply continues a listing that is forgotten, so the next round asks
+                  // for all of it
+                }
                 if (answer instanceof HubStateReply reply) {
                   take(number, store, reply, sentAt);
                 } else {
@@ -262,7 +269,7 @@ public final class HubStateTracker {
       HubStateReply before = store.last;
       store.problem = "";
       if (before != null && before.epoch() != reply.epoch()) {
-        comparison.forgetContent(before.epoch());
+        forgetContent(before.epoch());
       }
       if (before != null && reply.isDraining() && !before.isDraining()) {
         store.last = null; // only now does it name what its tables and dead letters need
@@ -274,7 +281,7 @@ public final class HubStateTracker {
       reply.logs().forEach(log -> comparison.changed(reply.epoch(), log));
       if (reply.hasMore()) {
         ask(number, store, List.of());
-      } else if (number == 0) {
+      } else if (store.equals(first)) {
         compareWith(reply);
       }
     }
@@ -283,6 +290,7 @@ public final class HubStateTracker {
     private void compareWith(HubStateReply reply) {
       comparison.setDraining(reply.isDraining());
       ReplicaState replica = node.replicas().relist(id);
+      firstStore = replica.store();
       if (listing == null || listing.epoch != reply.epoch()) {
         listing = new Listing(replica, askedAt, clock.tick(), reply.epoch());
       }
@@ -298,7 +306,7 @@ public final class HubStateTracker {
     private void askFurtherStores(List<Long> numbers) {
       further.forEach((number, store) -> {
         if (!numbers.contains(number) && store.last != null) {
-          comparison.forgetContent(store.last.epoch());
+          forgetContent(store.last.epoch());
         }
       });
       further.keySet().retainAll(numbers);
@@ -308,6 +316,14 @@ public final class HubStateTracker {
           ask(number, store, logsWithLackingFiles());
         }
       }
+    }
+
+    /** Two exchanges may have reached one store, and then both must list it again. */
+    private void forgetContent(long epoch) {
+      comparison.forgetContent(epoch);
+      Stream.concat(Stream.of(first), further.values().stream())
+          .filter(store -> store.last != null && store.last.epoch() == epoch)
+          .forEach(store -> store.last = null);
     }
 
     private boolean hasListedContent(ReplicaState secondary, long since) {
@@ -349,7 +365,7 @@ public final class HubStateTracker {
         listing = null;
         Set<Long> epochs =
             stores.stream().map(one -> one.catalog().epoch()).collect(Collectors.toSet());
-        if (epochs.contains(open.epoch)) {
+        if (open.replica.catalog().epoch() == open.epoch) {
           comparison.addRound(open.beganAt, epochs);
         }
       }
