@@ -240,6 +240,7 @@ class RuleWaitTest {
     start("audit");
     read(hub, ALL, "audit");
     hub.stop(() -> {});
+    net.run(5); // while it stops, it could still get the first message
     IntStream.range(0, 2 * MANY).forEach(n -> net.publish(absent, "cmd/old"));
     net.run(5);
     absent.crash(true);
