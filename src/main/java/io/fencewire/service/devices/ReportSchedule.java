@@ -1,5 +1,8 @@
 package io.fencewire.service.devices;
 
+import io.fencewire.peer.PeerId;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a device reports: after it has connected, daily, and when it has news, but at most once a minute. Times are milliseconds. */
@@ -12,6 +15,7 @@ final class ReportSchedule {
 
   private @Nullable DeviceReport confirmed;
   private long confirmedAt;
+  private Set<PeerId> hubs = Set.of();
   private long notBefore = Long.MIN_VALUE;
   private long retryMillis = RETRY_MIN_MILLIS;
   private long repeatMillis = DAY_MILLIS;
@@ -19,6 +23,19 @@ final class ReportSchedule {
   /** The device has a new uplink, whose hub may know nothing of it. */
   void connected() {
     confirmed = null;
+  }
+
+  /** Whether no peer has wanted the last report, so that it is worth looking for further hubs. */
+  boolean isRefused() {
+    return repeatMillis != DAY_MILLIS;
+  }
+
+  /** These peers may be hubs. One that is new may want the report that the others have refused. */
+  void hubsFound(List<PeerId> found) {
+    if (!hubs.containsAll(found)) {
+      confirmed = null;
+    }
+    hubs = Set.copyOf(found);
   }
 
   /** Whether a report could be due, so that it is worth collecting one. */

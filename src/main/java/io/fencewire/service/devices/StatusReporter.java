@@ -72,7 +72,8 @@ final class StatusReporter {
       return;
     }
     isBusy = true;
-    collect()
+    (schedule.isRefused() ? hubs.find().onSuccess(schedule::hubsFound) : Future.succeededFuture())
+        .compose(found -> collect())
         .compose(report -> schedule.isDue(report, now()) ? send(report) : Future.succeededFuture())
         .onComplete(end -> {
           isBusy = false;

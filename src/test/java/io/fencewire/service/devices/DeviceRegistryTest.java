@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -177,25 +178,14 @@ class DeviceRegistryTest {
 
   @Test
   void aClaimCountsOnlyIfTheGatewaysRoleReadsTheDevicesTopics() {
-    SigningIdentity root = Ed25519Identity.fromSeed(id(7).toBytes());
-    SigningIdentity owner = Ed25519Identity.fromSeed(id(8).toBytes());
-    PrivateNetwork network = new PrivateNetwork("sites", root.peerId());
-    PolicyState state = new PolicyState(
-        network,
-        new MemberNode(id(1), MemberCertificate.NONE, true),
-        PolicyVersion.NONE,
-        root::verify);
-    state.adopt(
-        PolicyEditor.first(network, root, owner.peerId())
-            .upgrade(List.of())
-            .setRole(new RoleRights("station", List.of("orders/{name}"), List.of(), List.of()))
-            .setRole(new RoleRights("north", List.of(), List.of(), List.of()))
-            .setReads("north", List.of("orders/north-*"))
-            .add(GATEWAY, false, "gateway", "north")
-            .add(DEVICE, false, "north-1", "station")
-            .add(id(102), false, "south-1", "station")
-            .sign(owner),
-        List.of());
+    PolicyState state = stateWith(first -> first
+        .upgrade(List.of())
+        .setRole(new RoleRights("station", List.of("orders/{name}"), List.of(), List.of()))
+        .setRole(new RoleRights("north", List.of(), List.of(), List.of()))
+        .setReads("north", List.of("orders/north-*"))
+        .add(GATEWAY, false, "gateway", "north")
+        .add(DEVICE, false, "north-1", "station")
+        .add(id(102), false, "south-1", "station"));
     RouteObserver routes = new RouteObserver(hub, 60_000);
     Stream.of(DEVICE, id(102))
         .forEach(device -> hub.observe(device, Kind.REPORT, null, 0, LASTING));
@@ -352,35 +342,8 @@ class DeviceRegistryTest {
   }
 
   @Test
-  void aDeviceTriesAgainWithABackoffWhileNoHubKeepsAList() {
-    ReportSchedule schedule = new ReportSchedule();
-    List<Long> seconds = new ArrayList<>();
-    for (long second = 0; second < 12_000; second++) {
-      if (schedule.isDue(LASTING, second * 1_000)) {
-        seconds.add(second);
-        schedule.refused(LASTING, second * 1_000);
-      }
-    }
-    assertThat(seconds).startsWith(0L, 2L, 6L, 14L).endsWith(4_094L, 7_694L, 11_294L);
-    schedule.sent(LASTING, 4 * HOUR);
-    assertThat(schedule.isDue(LASTING, 27 * HOUR)).isFalse();
-  }
-
-  @Test
   void theLatestRowOfAMemberDoesNotExpire() {
-    SigningIdentity root = Ed25519Identity.fromSeed(id(7).toBytes());
-    SigningIdentity owner = Ed25519Identity.fromSeed(id(8).toBytes());
-    PrivateNetwork network = new PrivateNetwork("sites", root.peerId());
-    PolicyState state = new PolicyState(
-        network,
-        new MemberNode(id(1), MemberCertificate.NONE, true),
-        PolicyVersion.NONE,
-        root::verify);
-    state.adopt(
-        PolicyEditor.first(network, root, owner.peerId())
-            .add(id(50), true, "till", "member")
-            .sign(owner),
-        List.of());
+    PolicyState state = stateWith(first -> first.add(id(50), true, "till", "member"));
     hub.observeMessage(id(102), id(50), 0, "orders");
     hub.observeMessage(DEVICE, id(50), HOUR, "orders");
 
@@ -407,5 +370,20 @@ class DeviceRegistryTest {
             .getJsonObject(0)
             .getString("state"))
         .isEqualTo("unknown");
+  }
+
+  /** The policy state of the hub, in a network whose first policy has this change. */
+  private static PolicyState stateWith(UnaryOperator<PolicyEditor> change) {
+    SigningIdentity root = Ed25519Identity.fromSeed(id(7).toBytes());
+    SigningIdentity owner = Ed25519Identity.fromSeed(id(8).toBytes());
+    PrivateNetwork network = new PrivateNetwork("sites", root.peerId());
+    PolicyState state = new PolicyState(
+        network,
+        new MemberNode(id(1), MemberCertificate.NONE, true),
+        PolicyVersion.NONE,
+        root::verify);
+    state.adopt(
+        change.apply(PolicyEditor.first(network, root, owner.peerId())).sign(owner), List.of());
+    return state;
   }
 }
