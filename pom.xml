@@ -35,23 +35,23 @@
     <vertx.core.version>5.2.5</vertx.core.version>
     <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
-    <junit.version>5.13.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto.version>2.5.0</corretto.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.18.1</micrometer.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <spring.version>6.2.19</spring.version>
+    <spring.version>7.1.1</spring.version>
     <picocli.version>4.7.7</picocli.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <kubernetes.version>7.4.0</kubernetes.version>
-    <snakeyaml.version>2.10</snakeyaml.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <kubernetes.version>8.0.0</kubernetes.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Classes and resources that fencewire.jar alone has: a node inside of an application needs none. -->
     <program>io/fencewire/app/**,io/fencewire/cli/**,io/fencewire/launcher/**</program>
     <!-- A build that runs beside another needs a directory of its own. -->
@@ -308,7 +308,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
@@ -405,15 +405,15 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>ground</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -427,12 +427,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.0</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -460,7 +460,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Many tests wait for processes and sockets: three run at a time, on two cores. -->
           <forkCount>${test.forks}</forkCount>
@@ -487,7 +487,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <!-- Else a second build would begin with the jar that the first one has finished. -->
           <forceCreation>true</forceCreation>
@@ -505,7 +505,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -519,7 +519,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.11.2</version>
+        <version>3.12.0</version>
         <configuration>
           <!-- What module-info exports. -->
           <sourceFileIncludes>
@@ -548,13 +548,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
       <plugin>
         <!-- The published POM: target/published.xml, with versions and without all that is for our build. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <id>published</id>
@@ -571,7 +571,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -715,7 +715,7 @@
         <!-- After Shade, because the profile "dist" packs its jar in the same phase. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>parts</id>
@@ -832,7 +832,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>examples</id>
@@ -860,7 +860,7 @@
           <!-- Only to compile the comparison with NATS. src/bench/nats/run gets its own copy. -->
           <groupId>io.nats</groupId>
           <artifactId>jnats</artifactId>
-          <version>2.26.4</version>
+          <version>2.27.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
@@ -875,7 +875,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>benchmarks</id>
@@ -918,7 +918,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>proof</id>
@@ -967,7 +967,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>matrix</id>
@@ -1009,7 +1009,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>blackbox</id>
@@ -1044,7 +1044,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>soak</id>
@@ -1171,7 +1171,7 @@
         <dependency>
           <groupId>org.seleniumhq.selenium</groupId>
           <artifactId>selenium-chrome-driver</artifactId>
-          <version>4.27.0</version>
+          <version>4.55.0</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -10,7 +10,7 @@
 #
 # ContainersTest reads the instructions, and checks that Maven makes the copied file and that the
 # launcher accepts the command.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 
 COPY target/fencewire.jar /opt/fencewire/fencewire.jar
 

@@ -1,4 +1,4 @@
-// A durable reader of the topic "orders". It needs Node 22, or Node 20 with --experimental-websocket.
+// A durable reader of the topic "orders". It needs Node.js 26.
 // usage: node reader.mjs [ws://127.0.0.1:4180/bus/text]
 const url = new URL(process.argv[2] ?? "ws://127.0.0.1:4180/bus/text");
 if (process.env.TOKEN) url.searchParams.set("access_token", process.env.TOKEN); // from: fencewire token create billing --read orders --reader billing

@@ -125,7 +125,7 @@ public final class Table implements BeforeAllCallback {
   public void beforeAll(ExtensionContext context) {
     context
         .getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(Table.class))
-        .getOrComputeIfAbsent(End.class, any -> new End());
+        .computeIfAbsent(End.class, any -> new End());
   }
 
   static synchronized void add(Line line) {

@@ -48,7 +48,7 @@ public final class LeakWatch implements BeforeAllCallback, AfterAllCallback {
   public void beforeAll(ExtensionContext context) {
     context
         .getStore(StoreScope.LAUNCHER_SESSION, NAMESPACE)
-        .getOrComputeIfAbsent(Search.class, any -> new Search());
+        .computeIfAbsent(Search.class, any -> new Search());
   }
 
   @Override

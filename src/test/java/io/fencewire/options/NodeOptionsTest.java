@@ -145,7 +145,7 @@ class NodeOptionsTest {
         "{'key':'\\'new.key\\''}           | is wrong: the name of a file; it has quotes around it",
         "{'peers':{'listed':'l.txt '}}    | peers.listed = 'l.txt ' is wrong: the name of a file",
         "{'peers':{'inbound':'１x'}}       | a whole number from 0 to 10000; it has U+FF11 (FULLWIDTH",
-        "{'peers ':{}}                    | 'peers ' = {} is wrong: there is no such key; known are",
+        "{'peers ':{}}                    | '''peers '' = {} is wrong: there is no such key; known are'",
         "{'peers\\u200b':{}}              | ; it has U+200B (ZERO WIDTH SPACE)",
         "{'network':{'name':'x\\r'}}       | network.name = 'x\\u000d' is wrong: a string of 1 to 255",
         "{'peers':{'bootstrap':['a:1','1.2.3:1']}} | ; '1.2.3' is not an IP address",

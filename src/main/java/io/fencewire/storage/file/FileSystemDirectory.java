@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.PrivateFiles;
 import java.io.File;
@@ -144,15 +143,21 @@ final class FileSystemDirectory implements StorageDirectory {
       if (block > 0 && block <= DIRECT_BLOCK_MAX && !isWindows) {
         return new Written(channel(name, CREATE, WRITE, directOption()), (int) block);
       }
-    } catch (UnsupportedOperationException | IOException | LinkageError noDirectIo) {
+    } catch (UnsupportedOperationException
+        | IOException
+        | ReflectiveOperationException noDirectIo) {
       // any other cause fails the next line too
     }
     return new Written(channel(name, CREATE, WRITE), 1);
   }
 
-  /** Throws a LinkageError on a runtime without the module jdk.unsupported. */
-  private static OpenOption directOption() {
-    return ExtendedOpenOption.DIRECT;
+  /**
+   * Looks the option up by its name, because a runtime may lack the module jdk.unsupported, and javac warns of any direct
+   * use.
+   */
+  private static OpenOption directOption() throws ReflectiveOperationException {
+    return (OpenOption)
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
   }
 
   @Override

@@ -152,7 +152,7 @@ class CrawlCommandTest {
       value = {
         "--crawl                             | Missing required parameter for option '--crawl'",
         "--limit 3                           | Missing required argument(s): --crawl",
-        "--crawl 4130                        | '4130' has no port",
+        "--crawl 4130                        | '''4130'' has no port'",
         "--crawl 127.0.0.1:0                 | port 0 can't be dialled",
         "--crawl a:1 --network mainnet       | one of [fencewire, aleo-mainnet",
         "--crawl a:1 --network aleo-devnet   | network.genesis",

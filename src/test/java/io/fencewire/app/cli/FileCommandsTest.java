@@ -198,11 +198,11 @@ class FileCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "2 | send-file 127.0.0.1:1 /no/file     | '127.0.0.1:1' has no code; give CODE@ADDRESS",
+        "2 | send-file 127.0.0.1:1 /no/file     | '''127.0.0.1:1'' has no code; give CODE@ADDRESS'",
         "2 | send-file 0123456789@a:1 /no/file  | FILE must be a file that exists, not /no/file",
         "2 | send-file 0123456789@a:1 /         | FILE must be a file that exists, not /, a directory",
-        "2 | send-file x@127.0.0.1:1 pom.xml    | 'x' is not a pairing code; a code has 10 letters",
-        "2 | send-file 0123456789@a pom.xml     | 'a' has no port",
+        "2 | send-file x@127.0.0.1:1 pom.xml    | '''x'' is not a pairing code; a code has 10 letters'",
+        "2 | send-file 0123456789@a pom.xml     | '''a'' has no port'",
         "1 | send-file 0123456789@[::1]:1 pom.xml | the dial failed",
         "2 | receive --to /no/dir               | --to must be a directory that exists, not /no/dir",
         "2 | receive --listen 4130              | --listen: '4130' has no port",

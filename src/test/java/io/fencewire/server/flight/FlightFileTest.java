@@ -81,7 +81,7 @@ class FlightFileTest {
         "3 | {'number': 1}                         | at is missing, or not an integer",
         "3 | {'number':1,'at':2,'connection':3}    | what is missing, or not a string",
         "3 | {'number':1,'at':2,'connection':3,'what':'eaten'} | unknown event",
-        "3 | {'number':1,'at':2,'connection':3,'what':'connected','token':'x'} | 'x' is not a connection",
+        "3 | {'number':1,'at':2,'connection':3,'what':'connected','token':'x'} | '''x'' is not a connection'",
         "3 | {'number':1,'at':2,'connection':3,'what':'connected','peer':'x'} | 64 hexadecimal",
         "3 | {'number':1,'at':2,'connection':3,'what':'leased','role':'cook'} | is not a valid Role",
       })

@@ -33,7 +33,7 @@ class ReplayTest {
   @CsvSource(delimiter = '|', textBlock = """
           rule S2               | a replay has a line 'schedule NAME' and a line 'rule NAME'
           schedule toy          | a replay has a line 'schedule NAME' and a line 'rule NAME'
-          schedule toy, 1 two 3 | 'two' is no pick; a whole number would be
+          schedule toy, 1 two 3 | '''two'' is no pick; a whole number would be'
           """)
   void anythingElseIsRefused(String lines, String problem) {
     assertThatThrownBy(() -> Replay.parse(lines.replace(", ", "\n")))
