@@ -155,7 +155,7 @@ class BlockingHandlerTest {
 
   private void blockAndCheck(Node shop, Callback kind) {
     Node till = await(Fencewire.start(elsewhere, patient()));
-    var registered = CompletableFuture.runAsync(() -> register(shop.network(), kind));
+    var registered = OwnThread.run(() -> register(shop.network(), kind));
     // The listener of a future that is complete already blocks the registering thread.
     await(Future.any(Future.fromCompletionStage(registered), blocked.future()));
     await(till.network().connect(shop.address()));

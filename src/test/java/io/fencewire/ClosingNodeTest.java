@@ -30,8 +30,8 @@ class ClosingNodeTest {
       for (int round = 0; round < 20; round++) {
         Node node = await(Fencewire.start(vertx, new FencewireOptions().set("server.loops", 2)));
         CountDownLatch dials = new CountDownLatch(20);
-        CompletableFuture<Void> refused = CompletableFuture.runAsync(
-            () -> dialUntilRefused(ListenAddress.parse(node.address()), dials));
+        CompletableFuture<Void> refused =
+            OwnThread.run(() -> dialUntilRefused(ListenAddress.parse(node.address()), dials));
         assertThat(dials.await(30, TimeUnit.SECONDS)).isTrue();
 
         await(node.close());

@@ -7,7 +7,6 @@ import io.vertx.core.impl.future.FutureImpl;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.VertxWrapper;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes the second listener of {@code executeBlocking(task)} run before the first, which a real worker
@@ -27,7 +26,7 @@ final class EarlyWorkerVertx extends VertxWrapper {
       public void addListener(Completable<? super T> listener) {
         super.addListener(listener);
         if (!isComplete()) {
-          CompletableFuture.runAsync(this::call).join();
+          OwnThread.run(this::call).join();
         }
       }
 

@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.OwnThread;
 import io.fencewire.TwoNodes;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
@@ -16,7 +17,6 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -162,7 +162,7 @@ class HandlersThatThrowTest {
 
   /** A future that ends on a thread of which Vert.x knows nothing. */
   private static <T> Future<T> elsewhere(Supplier<T> work) {
-    return Future.fromCompletionStage(CompletableFuture.supplyAsync(work));
+    return Future.fromCompletionStage(OwnThread.supply(work));
   }
 
   private static Future<?> done(Object registration) {

@@ -5,6 +5,7 @@ import static io.fencewire.attack.Row.expect;
 import static io.fencewire.attack.Row.pause;
 import static io.fencewire.attack.Row.size;
 
+import io.fencewire.OwnThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -105,7 +106,7 @@ class PlacesAttackTest {
     try (ServerSocket listener = new ServerSocket(0, 5, home)) {
       String address = "127.87.0.1:" + listener.getLocalPort();
       CompletableFuture<Integer> answer =
-          CompletableFuture.supplyAsync(() -> node.dial(address).statusCode());
+          OwnThread.supply(() -> node.dial(address).statusCode());
       Stranger stranger = Stranger.answer(listener, node, Key.draw());
       stranger.welcome(listener.getLocalPort());
       expect(answer.join() == 200, "a dial ended with %d", answer.join());

@@ -6,6 +6,7 @@ import static io.fencewire.attack.Row.noise;
 import static io.fencewire.attack.Row.pause;
 import static io.fencewire.attack.Row.size;
 
+import io.fencewire.OwnThread;
 import io.fencewire.storm.Crowd;
 import io.fencewire.storm.Patience;
 import java.io.IOException;
@@ -61,7 +62,7 @@ class ResourceAttackTest {
         .with("peers.inbound=100", PLAIN, SMALL_JOURNAL);
     row.attack(node -> {
       int slow = size(20, 100);
-      CompletableFuture<Void> published = CompletableFuture.runAsync(() -> {
+      CompletableFuture<Void> published = OwnThread.run(() -> {
         try {
           publish(node, Duration.ofSeconds(12));
         } catch (IOException e) {
@@ -204,7 +205,7 @@ class ResourceAttackTest {
   private static boolean isCalled(Node node, ServerSocket listener) throws IOException {
     String address = "127.0.0.1:" + listener.getLocalPort();
     CompletableFuture<Integer> dialled =
-        CompletableFuture.supplyAsync(() -> node.dial(address).statusCode());
+        OwnThread.supply(() -> node.dial(address).statusCode());
     listener.setSoTimeout(3_000);
     try (Stranger stranger = Stranger.answer(listener, node, Key.draw())) {
       stranger.welcome(listener.getLocalPort());

@@ -6,6 +6,7 @@ import static io.fencewire.attack.Row.noise;
 import static io.fencewire.attack.Row.pause;
 import static io.fencewire.attack.Row.size;
 
+import io.fencewire.OwnThread;
 import io.fencewire.storm.Crowd;
 import io.fencewire.storm.Patience;
 import java.io.ByteArrayOutputStream;
@@ -66,7 +67,7 @@ class WireAttackTest {
       }
     } else if (place == 1) { // in place of the answer to a call of the node
       try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-        CompletableFuture<Integer> dialled = CompletableFuture.supplyAsync(
+        CompletableFuture<Integer> dialled = OwnThread.supply(
             () -> node.dial("127.0.0.1:" + listener.getLocalPort()).statusCode());
         try (Stranger stranger = Stranger.answer(listener, node, Key.draw())) {
           row.cut(stranger, garbage, AT_ONCE_MILLIS);

@@ -28,8 +28,9 @@ final class HostLookup {
 
   private static boolean all(String host, Predicate<InetAddress> rule) {
     try {
-      InetAddress[] addresses =
-          CompletableFuture.supplyAsync(() -> lookUp(host)).get(LOOKUP_SECONDS, TimeUnit.SECONDS);
+      InetAddress[] addresses = CompletableFuture.supplyAsync(
+              () -> lookUp(host), HostLookup::startThread)
+          .get(LOOKUP_SECONDS, TimeUnit.SECONDS);
       return addresses.length > 0 && Arrays.stream(addresses).allMatch(rule);
     } catch (ExecutionException | TimeoutException e) {
       return false;
@@ -54,5 +55,12 @@ final class HostLookup {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** In the common pool, a lookup that hangs could delay the next one. */
+  private static void startThread(Runnable lookup) {
+    Thread thread = new Thread(lookup, "fencewire-lookup");
+    thread.setDaemon(true);
+    thread.start();
   }
 }

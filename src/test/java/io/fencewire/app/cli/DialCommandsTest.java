@@ -8,6 +8,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
+import io.fencewire.OwnThread;
 import io.fencewire.PortAllocator;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.OwnerOptions;
@@ -148,7 +149,7 @@ class DialCommandsTest {
         }
       }
     };
-    CompletableFuture<Integer> receiving = CompletableFuture.supplyAsync(
+    CompletableFuture<Integer> receiving = OwnThread.supply(
         () -> CommandParser.commandLine(new Surroundings(Map.of(), Map.of(), ""), launch -> -1)
             .setOut(out)
             .execute(("receive --to " + there + " " + options).split(" ")));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.NodeVerticle;
+import io.fencewire.OwnThread;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
@@ -158,7 +159,7 @@ class FileCommandsTest {
     new Random(1).nextBytes(bytes);
     Path pipe = here.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
+    CompletableFuture<Void> writing = OwnThread.run(() -> {
       try {
         Files.write(pipe, bytes, StandardOpenOption.WRITE);
       } catch (IOException problem) {
@@ -216,7 +217,7 @@ class FileCommandsTest {
 
   private CompletableFuture<Integer> receive() {
     var around = new Surroundings(Map.of(), Map.of(), NodeVerticle.class.getName());
-    return CompletableFuture.supplyAsync(() -> CommandParser.commandLine(around, launch -> -1)
+    return OwnThread.supply(() -> CommandParser.commandLine(around, launch -> -1)
         .setOut(new PrintWriter(new Lines(), true))
         .execute("receive", "--listen", "127.0.0.1:0", "--to", there.toString()));
   }

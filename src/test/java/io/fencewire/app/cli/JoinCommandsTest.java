@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.OwnThread;
 import io.fencewire.PortAllocator;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.RoleOptions;
@@ -91,7 +92,7 @@ class JoinCommandsTest {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     String[] args = {"subscribe", "news", "--timeout=1s", "--bootstrap", node.address()};
-    CompletableFuture<Integer> code = CompletableFuture.supplyAsync(() -> CommandParser.commandLine(
+    CompletableFuture<Integer> code = OwnThread.supply(() -> CommandParser.commandLine(
             new Surroundings(Map.of(), Map.of(), ""), launch -> -1, args)
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))

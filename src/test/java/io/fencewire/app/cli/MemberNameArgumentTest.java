@@ -4,6 +4,7 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Node;
+import io.fencewire.OwnThread;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.app.admin.AdminVerticle;
@@ -123,7 +124,7 @@ class MemberNameArgumentTest {
               });
         })
         .listen(0, "127.0.0.1"));
-    CompletableFuture<String> published = CompletableFuture.supplyAsync(() -> succeed(
+    CompletableFuture<String> published = OwnThread.supply(() -> succeed(
         "publish orders tea --replica first,second --copies 2 --bootstrap " + network.hub.address()
             + ",127.0.0.1:" + proxy.actualPort() + " --invitation " + invitation));
     network.until(

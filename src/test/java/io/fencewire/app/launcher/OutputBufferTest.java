@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.fencewire.OwnThread;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -124,7 +125,7 @@ class OutputBufferTest {
     backlog.begin();
     String much = "x".repeat(70_000) + "\n";
     say(backlog, much);
-    CompletableFuture<Void> waiting = CompletableFuture.runAsync(() -> say(backlog, much));
+    CompletableFuture<Void> waiting = OwnThread.run(() -> say(backlog, much));
     Vertx vertx = Vertx.vertx();
     try {
       Future<Void> printed = Future.future(promise -> vertx.runOnContext(turn -> {

@@ -3,6 +3,7 @@ package io.fencewire.protocol.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.LoggedWarnings;
+import io.fencewire.OwnThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ class StartCounterTest {
       }
     };
     try (LoggedWarnings log = new LoggedWarnings()) {
-      CompletableFuture<Void> other = CompletableFuture.runAsync(starts);
+      CompletableFuture<Void> other = OwnThread.run(starts);
       starts.run();
       other.join();
       assertThat(log.lines()).noneMatch(line -> line.contains("start number"));
