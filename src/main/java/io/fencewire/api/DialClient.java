@@ -48,7 +48,7 @@ final class DialClient {
     return shown.stream()
         .filter(one -> !one.listening().equals(ListenAddress.NOWHERE)) // that one dials nobody
         .min(Comparator.comparing((Snapshot one) -> !holds(one, target))
-            .thenComparing(one -> one.holdings().size()))
+            .thenComparingInt(one -> one.holdings().size()))
         .map(Snapshot::serverId)
         .orElseThrow();
   }

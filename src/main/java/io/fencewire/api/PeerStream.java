@@ -317,6 +317,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   }
 
   /** Small chunks share a buffer: separate buffers would take much more than their size. */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private void arrived(Bytes piece) {
     if (piece.size() > SMALL) {
       arrived.add(VertxInternals.buffer(Unpooled.wrappedBuffer(piece.unwrap())));

@@ -225,6 +225,7 @@ public final class JobRegistry implements Shareable, Closeable {
     }
 
     /** Whether one of its running jobs has this context. */
+    @SuppressWarnings("ReferenceEquality") // only the same instance counts
     public boolean hasJobOn(@Nullable Context context) {
       return runningJobs().stream().anyMatch(job -> job.context == context);
     }

@@ -23,6 +23,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,7 +183,7 @@ public final class JsonMapper {
         all.add(Map.entry(name, text));
       }
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /** An object with the {@code topic} or the {@code pattern} that a {@link TopicSelector}'s name stands for. */

@@ -20,6 +20,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.engine.ReplicationEngine;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -194,7 +195,7 @@ final class LinkRegistry {
         scopes.put(Objects.requireNonNull(link.peer()), link.scope());
       }
     }
-    return scopes;
+    return Collections.unmodifiableMap(scopes);
   }
 
   /** A peer has become unresponsive, or responds again. */

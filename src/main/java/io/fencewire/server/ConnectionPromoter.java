@@ -13,6 +13,7 @@ import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.NetworkProtocol;
 import io.fencewire.server.flight.FlightEvent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -137,7 +138,7 @@ final class ConnectionPromoter {
         }
       }
     }
-    return assigned;
+    return Collections.unmodifiableSet(assigned);
   }
 
   /** The connections that became LIVE since the last call; something may have waited for that. */

@@ -42,7 +42,7 @@ final class PeerEvictionPolicy {
   /** One slot in this many is protected for the lowest RTT, and one for the most recent reply. */
   private static final int PER_EARNED_SLOT = 7;
 
-  private static final Comparator<Slot> OLDEST = Comparator.comparing(Slot::number);
+  private static final Comparator<Slot> OLDEST = Comparator.comparingLong(Slot::number);
   private static final Comparator<Slot> SPARED_LAST = Comparator.comparing(Slot::isSpared);
 
   private final long secret;
@@ -110,9 +110,9 @@ final class PeerEvictionPolicy {
     List<Slot> rest =
         new ArrayList<>(taken.stream().filter(slot -> !slot.isSpared).toList());
     int earned = taken.size() / PER_EARNED_SLOT;
-    spare(rest, taken.size() / PER_SUBNET_SLOT, Comparator.comparing(this::subnetRank));
-    spare(rest, earned, Comparator.comparing(Slot::fastest));
-    spare(rest, earned, Comparator.comparing(Slot::servedAt).reversed());
+    spare(rest, taken.size() / PER_SUBNET_SLOT, Comparator.comparingLong(this::subnetRank));
+    spare(rest, earned, Comparator.comparingLong(Slot::fastest));
+    spare(rest, earned, Comparator.comparingLong(Slot::servedAt).reversed());
     spare(rest, rest.size() / 2, OLDEST);
     return rest;
   }

@@ -105,6 +105,7 @@ final class SendQueue {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // only the same instance counts
     private boolean withdraw(byte[] frame) {
       boolean isThere =
           (offset == 0 || frames.peek() != frame) && frames.removeIf(waiting -> waiting == frame);

@@ -88,7 +88,7 @@ final class TransferFormat {
       throw new IllegalArgumentException(
           "a bridged batch has at most " + OutboundQueue.BATCH_MESSAGES_MAX + " messages");
     }
-    return calls;
+    return Collections.unmodifiableList(calls);
   }
 
   /** The bytes behind the length at this position. */

@@ -135,6 +135,7 @@ final class ReaderRegistration implements Subscription {
   }
 
   /** Starts or stops the reader, as its target wants. Runs on the handlers' context. */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private synchronized void update(Bookmark taken) {
     if (over || !isHolding || bookmark != taken) {
       return;
@@ -149,6 +150,7 @@ final class ReaderRegistration implements Subscription {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private synchronized void changed(Bookmark taken) {
     DurableReader<?> running = reader;
     if (over || !isHolding || bookmark != taken) {

@@ -164,6 +164,7 @@ final class TableSession<T> {
   }
 
   /** If the node has started in this JVM since the last call, starts over with its file and limit. */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private void bind() {
     synchronized (bindLock) {
       TableService tables = node == null && !isClosed() ? localNode.get() : null;

@@ -134,8 +134,8 @@ final class AdminConnectionLimiter {
         clients.values().stream().collect(groupingBy(client -> client.address, counting()));
     clients.values().stream()
         .filter(client -> !client.isServed())
-        .max(Comparator.<Client>comparingLong(client -> perAddress.get(client.address))
-            .thenComparing(client -> -client.waitsSince))
+        .max(Comparator.<Client>comparingLong(client -> perAddress.getOrDefault(client.address, 0L))
+            .thenComparingLong(client -> -client.waitsSince))
         .ifPresent(this::close);
   }
 

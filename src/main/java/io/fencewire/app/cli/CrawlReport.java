@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -122,7 +123,7 @@ final class CrawlReport implements CrawlListener {
       row.add(UNKNOWN);
     }
     row.add(why((CrawlResult.Nobody) finding));
-    return row;
+    return Collections.unmodifiableList(row);
   }
 
   private List<String> remarks(CrawlResult.Node node) {

@@ -152,6 +152,7 @@ public record ReportFormatter(DevnetReport report) {
     return report.leaks().timers() + " timers, " + report.leaks().connections() + " connections";
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency
   private static String format(String format, Object... values) {
     return String.format(Locale.ROOT, format, values);
   }

@@ -97,6 +97,7 @@ public final class PortListener {
         : problem;
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private void adopt(Channel listening) {
     if (channel.getAndSet(listening) != listening) {
       listening.pipeline().addFirst(new AcceptLimiter(slotsAtAccept));

@@ -31,6 +31,7 @@ import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.ReaderName;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -446,7 +447,7 @@ final class ReaderStore {
       }
     }
     missed.forEach(batches -> stateChanged(batches.log(), state.miss(batches)));
-    return added;
+    return Collections.unmodifiableList(added);
   }
 
   synchronized void moveStart(long generation, Position start) {

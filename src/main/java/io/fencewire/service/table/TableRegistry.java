@@ -264,6 +264,7 @@ public final class TableRegistry implements TableService {
     return save(topic, name, holder, false);
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private Future<Void> save(String topic, String name, Holder holder, boolean isLast) {
     Key key = new Key(topic, name);
     TableStore files = store;
@@ -287,6 +288,7 @@ public final class TableRegistry implements TableService {
         .onFailure(problem -> failures.report("save a table", problem));
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private void saveChanges(TableStore files, Key key, Holder holder) throws IOException {
     synchronized (files) {
       if (runningHolder(key) == holder) { // else its last save has it all

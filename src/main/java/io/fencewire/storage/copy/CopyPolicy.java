@@ -16,6 +16,7 @@ import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicaState;
 import io.fencewire.storage.replica.ReplicaTopology;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -365,7 +366,7 @@ final class CopyPolicy {
     }
     counted.forEach((peer, messages) ->
         Objects.requireNonNull(log.copies.get(peer)).relied.addAll(messages.intersect(released)));
-    return awaited;
+    return Collections.unmodifiableSet(awaited);
   }
 
   /** No hub that has answered keeps the topic for its groups. A silent one may, so each must have stored or declined a message.

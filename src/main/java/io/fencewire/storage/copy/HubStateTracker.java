@@ -23,6 +23,7 @@ import io.fencewire.storage.replica.ReplicaState;
 import io.fencewire.storage.replica.StoreCatalog;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -415,7 +416,7 @@ public final class HubStateTracker {
       if (reply.isDraining()) {
         findings.add(hub + " is being drained");
       }
-      return findings;
+      return Collections.unmodifiableList(findings);
     }
 
     /** Empty if that hub has said, since the drain began, that it has all that this store had then. */

@@ -202,7 +202,7 @@ public final class ChangeNotifier {
     if (watchingSome.contains(author)) {
       all.add(author);
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   public void notifyWatcher(ReplicaAddress address) {

@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.protocol.wire.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -72,7 +73,7 @@ public final class IncrementalFile<K> {
         parts.add(Arrays.copyOfRange(record, stamp.length, record.length));
       }
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   /** The length of a file, and its checksum. */

@@ -18,6 +18,7 @@ import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -281,7 +282,7 @@ public final class LocalStore {
         found.add(topic);
       }
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /** The logs of a topic, or of all topics of a pattern. */

@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -292,7 +293,7 @@ public final class PullScheduler {
       }
       from = listing.ranges().next(next);
     }
-    return ranges;
+    return Collections.unmodifiableList(ranges);
   }
 
   /** The best source chooses first: reachable, trusted, connected, fast. */

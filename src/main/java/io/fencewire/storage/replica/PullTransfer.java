@@ -105,6 +105,7 @@ final class PullTransfer {
    * @param forClass the retention class of a background pull; null for a cursor
    * @param forTable the table that wants a snapshot; null for the log
    */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   boolean add(
       LogIndex log,
       LogIndex.Listing listing,

@@ -180,7 +180,7 @@ public final class TableReplica {
     } else {
       cover(range, wall);
     }
-    return changed;
+    return Collections.unmodifiableList(changed);
   }
 
   /** Returns false if the message had no space. */
