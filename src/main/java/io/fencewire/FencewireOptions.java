@@ -14,6 +14,7 @@ import io.vertx.core.net.ProxyOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +104,29 @@ public final class FencewireOptions {
       throw new IllegalArgumentException("the invitation is empty");
     }
     return set("network.invitation", invitation);
+  }
+
+  /**
+   * Has the node get its name with a one-time code. Its invitation is then that of the factory image.
+   *
+   * @throws IllegalArgumentException if the code is null or empty, as an unset variable is
+   */
+  public FencewireOptions setEnrolCode(String code) {
+    if (given(code, "code").isBlank()) {
+      throw new IllegalArgumentException("the enrolment code is empty");
+    }
+    return set("network.enrolCode", code);
+  }
+
+  /** Has the node get its name from the callback of an enroller, which gets this data. It applies to the first of these that is not retired. */
+  public FencewireOptions setEnrollers(List<String> names, String data) {
+    return set("network.enrollers", new JsonArray(List.copyOf(given(names, "names"))))
+        .set("network.enrolData", given(data, "data"));
+  }
+
+  /** Has the node run the enroller with this key, which {@link NetworkOwner#addEnroller} has returned. */
+  public FencewireOptions setEnrollerKey(String key) {
+    return set("network.enrollerKey", given(key, "key"));
   }
 
   /** Sets the listen address: {@code 0.0.0.0} for all interfaces, port 0 for a free port. */

@@ -2,6 +2,9 @@ package io.fencewire;
 
 import static io.fencewire.FencewireOptions.given;
 
+import io.fencewire.api.EnrolledDevice;
+import io.fencewire.api.EnrollerOptions;
+import io.fencewire.api.EnrollerReport;
 import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
@@ -9,8 +12,10 @@ import io.fencewire.api.OwnerReport;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.SilentReplicaException;
 import io.fencewire.assembly.OwnerFolder;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.options.DialKeys;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.HubRole;
@@ -24,7 +29,12 @@ import io.fencewire.service.members.OwnerStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -72,7 +82,7 @@ public final class NetworkOwner {
   /**
    * Creates a network of the given policy format, and its folder. Move {@code root.key} from there to a safe place.
    *
-   * @param format 2 has read rights and templates. 1 also admits nodes of the third release
+   * @param format 2 has read rights and templates, and 3 also enrollers. 1 also admits nodes of the third release
    */
   public static Future<String> create(
       Vertx vertx, String folder, String name, int format, String... bootstrap) {
@@ -107,9 +117,9 @@ public final class NetworkOwner {
       int format,
       boolean hasHubRole,
       Supplier<List<DialTarget>> bootstrap) {
-    if (format != 1 && format != 2) {
+    if (format < 1 || format > 3) {
       return Future.failedFuture(
-          new IllegalArgumentException("the policy format must be 1 or 2, not " + format));
+          new IllegalArgumentException("the policy format must be 1, 2 or 3, not " + format));
     }
     return withFolder(vertx, folder, files -> {
       List<DialTarget> addresses = bootstrap.get();
@@ -121,7 +131,11 @@ public final class NetworkOwner {
                 if (hasHubRole) {
                   draft.setRole(OwnerFolder.HUB_RIGHTS);
                 }
-                return format == 1 ? draft : draft.upgrade(addresses);
+                return format == 1
+                    ? draft
+                    : format == 2
+                        ? draft.upgrade(addresses)
+                        : draft.upgrade(addresses).delegate();
               },
               List.of(FIRST),
               hasHubRole ? HubRole.USUAL_NAME : PolicyEditor.MEMBER_ROLE)
@@ -286,12 +300,69 @@ public final class NetworkOwner {
 
   /** Closes a member's connections, and refuses new ones. Its messages stay valid. */
   public Future<OwnerReport> suspend(String member) {
-    return folder.run(options, (store, session) -> session.suspend(given(member, "member")));
+    return suspendAll(Collections.singletonList(member));
+  }
+
+  /** Suspends several members: the enrolled ones with one change of the policy, and then each of the others. */
+  public Future<OwnerReport> suspendAll(List<String> members) {
+    return setState(members, MemberState.SUSPENDED, OwnerSession::suspend);
+  }
+
+  /** Ends the suspensions of several members, in the same way. */
+  public Future<OwnerReport> resumeAll(List<String> members) {
+    return setState(members, MemberState.ACTIVE, OwnerSession::resume);
+  }
+
+  /** {@linkplain #remove Removes} several members, in the same way. After a failure, the warning handler learns which are left. */
+  public Future<OwnerReport> removeAll(List<String> members) {
+    return setState(members, MemberState.REMOVED, OwnerSession::remove);
+  }
+
+  private Future<OwnerReport> setState(
+      List<String> members,
+      MemberState state,
+      BiFunction<OwnerSession, String, Future<OwnerReport>> ofListed) {
+    ArrayDeque<String> left = new ArrayDeque<>();
+    // Each listed member gets a session of its own, because a session reads each replica once.
+    Future<OwnerReport> first = folder.run(
+        options,
+        (store, session) -> session.fleet().setState(members(members), state).compose(change -> {
+          left.addAll(change.listed());
+          return change.report() != null
+              ? Future.succeededFuture(change.report())
+              : ofListed.apply(session, left.remove());
+        }));
+    AtomicReference<OwnerReport> last = new AtomicReference<>();
+    return first
+        .compose(report -> {
+          last.set(report);
+          return FutureLoops.repeat(() -> left.isEmpty()
+              ? Future.succeededFuture(false)
+              : folder
+                  .run(options, (store, session) -> ofListed.apply(session, left.remove()))
+                  .onSuccess(last::set)
+                  .map(true));
+        })
+        .map(done -> Objects.requireNonNull(last.get()))
+        .andThen(end -> {
+          if (end.failed() && !left.isEmpty()) {
+            options
+                .getWarningHandler()
+                .handle(left.size() + " members are unchanged, from '" + left.element() + "' on");
+          }
+        });
+  }
+
+  private static List<String> members(List<String> members) {
+    if (given(members, "members").isEmpty()) {
+      throw new IllegalArgumentException("the list of members is empty");
+    }
+    return members.stream().map(member -> given(member, "member")).toList();
   }
 
   /** Ends a suspension. */
   public Future<OwnerReport> resume(String member) {
-    return folder.run(options, (store, session) -> session.resume(given(member, "member")));
+    return resumeAll(Collections.singletonList(member));
   }
 
   /**
@@ -300,7 +371,7 @@ public final class NetworkOwner {
    * {@link SilentReplicaException} unless it is forced. What only that replica has is {@linkplain #heldBack() held back}.
    */
   public Future<OwnerReport> remove(String member) {
-    return folder.run(options, (store, session) -> session.remove(given(member, "member")));
+    return removeAll(Collections.singletonList(member));
   }
 
   /** Lists the void messages that the replicas hold. They serve them only to the owner. */
@@ -355,7 +426,8 @@ public final class NetworkOwner {
     boolean isNew =
         policy.content().roles().stream().noneMatch(one -> one.name().equals(name));
     boolean isInUse = policy.content().entries().stream()
-        .anyMatch(entry -> entry.member().role().equals(name));
+            .anyMatch(entry -> entry.member().role().equals(name))
+        || policy.enrollers().stream().anyMatch(enroller -> enroller.role().equals(name));
     return (isInUse ? session.changeRole(name, change) : session.add(change)).map(report -> {
       if (policy.format() == 1 && RightPattern.hasTemplate(role)) {
         options
@@ -387,9 +459,73 @@ public final class NetworkOwner {
         options, (store, session) -> session.add(draft -> draft.removeRole(given(name, "name"))));
   }
 
+  // Enrollers. They need policy format 3.
+
+  /** Adds an enroller, and returns its secret key, for {@link FencewireOptions#setEnrollerKey}. The key is not stored, and can't be shown again. */
+  public Future<String> addEnroller(EnrollerOptions enroller) {
+    return folder.run(options, (store, session) -> {
+      Bytes seed = OwnerFolder.newSeed();
+      return session
+          .add(draft -> draft
+              .enrollers()
+              .add(
+                  OwnerFolder.key(seed).peerId(),
+                  given(enroller, "enroller").getName(),
+                  enroller.getRole(),
+                  enroller.getHostRole(),
+                  enroller.getPrefix(),
+                  enroller.getDepth(),
+                  enroller.getLimit()))
+          .map(report -> new Invitation(
+                  store.policy().network(), seed, store.policy().version(), List.of(), Bytes.EMPTY)
+              .encode(Invitation.Kind.ENROLLER_KEY));
+    });
+  }
+
+  /** The enrollers. It needs no network. */
+  public Future<List<EnrollerReport>> enrollers() {
+    return folder
+        .read()
+        .map(content -> content.store().policy().enrollers().stream()
+            .map(one -> new EnrollerReport(
+                one.name(),
+                one.role(),
+                one.hostRole(),
+                one.prefix(),
+                one.depth(),
+                one.isRetired(),
+                one.seal() != null,
+                one.suspended().size(),
+                one.removed().size()))
+            .toList());
+  }
+
+  /** Stops an enroller from taking applications. Its devices stay members. It does not stop a thief of its key; {@link #sealEnroller} does. */
+  public Future<OwnerReport> retireEnroller(String name) {
+    return folder.run(
+        options,
+        (store, session) -> session.add(draft -> draft.enrollers().retire(given(name, "name"))));
+  }
+
+  /** The grants of an enroller that the hubs' device lists or its ledger have, by their serials. A thief's are among them. */
+  public Future<List<EnrolledDevice>> enrolledDevices(String enroller) {
+    return folder.run(
+        options, (store, session) -> session.fleet().list(given(enroller, "enroller")));
+  }
+
+  /**
+   * Retires an enroller whose key may be stolen, and leaves only these of its grants valid. The messages of all its other nodes
+   * are {@linkplain #heldBack() held back}. A later seal replaces this one. Unless it is forced, it refuses an empty list, and one that repeats a serial.
+   */
+  public Future<OwnerReport> sealEnroller(String name, List<EnrolledDevice> valid) {
+    return folder.run(
+        options,
+        (store, session) -> session.fleet().seal(given(name, "name"), given(valid, "valid")));
+  }
+
   // The network.
 
-  /** The policy format: 1 or 2. It needs no network. */
+  /** The policy format: 1, 2 or 3. It needs no network. */
   public Future<Integer> format() {
     return folder.read().map(content -> content.store().policy().format());
   }
@@ -400,6 +536,19 @@ public final class NetworkOwner {
    */
   public Future<OwnerReport> upgrade() {
     return folder.run(options, (store, session) -> session.upgrade());
+  }
+
+  /**
+   * Changes the policy to format 2 or 3, unless it has that or a later one. Format 3 has enrollers, and refuses the nodes of 0.5.0
+   * and earlier. Unless it is forced, it fails while the hubs' device list has such nodes, and names them.
+   */
+  public Future<OwnerReport> upgrade(int format) {
+    return format == 2
+        ? upgrade()
+        : format == 3
+            ? folder.run(options, (store, session) -> session.fleet().upgrade())
+            : Future.failedFuture(new IllegalArgumentException(
+                "a network can be upgraded to policy format 2 or 3, not " + format));
   }
 
   /** Lists the roles and members, and asks all nodes that it can reach for their policy versions. */

@@ -222,6 +222,7 @@ public final class NodeVerticle extends VerticleBase {
       identity = known;
       CorrettoAccelerator.loadLater(vertx);
       made.identity(known.peerId());
+      given.mustSuitEnrolment(hasKeyFile);
       return join(given, known, hasKeyFile).compose(chosen -> assemble(chosen, known));
     });
   }
@@ -261,7 +262,8 @@ public final class NodeVerticle extends VerticleBase {
             invitation,
             Ed25519Identity::fromSeed,
             known,
-            given.journal().folder() != null);
+            given.journal().folder() != null,
+            given.member().enrolment().applies());
         if (store == null) { // else a member whose volume is missing would serve strangers
           throw new ConfigurationException(
               "network.folder = " + given.memberFolder()

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,8 @@ class FileDamageTest {
   void theSampleIsIntactAndHasEveryKindOfFile() throws IOException {
     assertThat(check(sample)).isEmpty();
     assertThat(sample.oneOfEachKind().keySet())
-        .contains(FileKind.values())
+        // The sample's network has no enroller; EnrolmentTest damages a ledger.
+        .containsAll(EnumSet.complementOf(EnumSet.of(FileKind.LEDGER)))
         .contains(TextFileKind.values());
 
     // These are parts of an offset file, the prefixes of invitations and owners' keys, that of

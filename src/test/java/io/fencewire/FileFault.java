@@ -81,7 +81,7 @@ record FileFault(
       case INDEX -> 20;
       case OFFSETS -> 28 + "orders".length() + "billing".length();
       case LOG_ENDS -> 17;
-      case LETTERS, TABLE_CHANGES, DELTA, DEVICES -> 16;
+      case LETTERS, TABLE_CHANGES, DELTA, DEVICES, LEDGER -> 16;
       case STORE_STATE,
           SEGMENT_LIST,
           COPIES,
@@ -103,8 +103,10 @@ record FileFault(
   }
 
   private static void raiseFormat(Enum<?> kind, String file, byte[] good, List<FileFault> all) {
-    boolean hasLength =
-        kind == FileKind.LETTERS || kind == FileKind.TABLE_CHANGES || kind == FileKind.DEVICES;
+    boolean hasLength = kind == FileKind.LETTERS
+        || kind == FileKind.TABLE_CHANGES
+        || kind == FileKind.DEVICES
+        || kind == FileKind.LEDGER;
     int at = hasLength
         ? 12
         : kind == FileKind.LOG_ENDS || kind instanceof TextFileKind ? headerSize(kind) - 1 : 8;

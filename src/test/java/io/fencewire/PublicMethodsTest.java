@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fencewire.api.Asking;
+import io.fencewire.api.CodeOptions;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.DirectRequestOptions;
+import io.fencewire.api.EnrollerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -124,6 +126,8 @@ class PublicMethodsTest {
             new DeviceQuery(),
             DeviceQuery.Order.NAME,
             new DeviceState[0],
+            new CodeOptions(),
+            new EnrollerOptions("north", "station", "acme/"),
             new Asking(),
             new OwnerOptions(),
             new OwnerReport("1.1", true, 0, List.of(), List.of(), List.of()),

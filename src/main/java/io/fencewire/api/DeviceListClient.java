@@ -27,7 +27,7 @@ record DeviceListClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
                     "the device list did not answer within " + timeoutMillis + " ms")));
   }
 
-  private static RuntimeException failure(JsonObject reply) {
+  static RuntimeException failure(JsonObject reply) {
     String error = reply.getString("error");
     if (reply.getBoolean("isDenied", false)) {
       return new PermissionDeniedException(error);

@@ -4,6 +4,8 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.DispatchQueue;
 import io.fencewire.api.client.UndeployHook;
+import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
@@ -19,6 +21,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +40,7 @@ public final class Membership {
   private static final int IDS_PER_TASK = 1_024;
 
   private static final long LIST_TIMEOUT_MILLIS = 300_000;
+  private static final long POLL_MILLIS = 200;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -68,6 +72,32 @@ public final class Membership {
     return state == null
         ? MemberStatus.UNKNOWN
         : state.current().member(node, state.namingIssuerOf(node));
+  }
+
+  /**
+   * Completes with this node's {@link #status} when it has stored its grant, or for any other member when it is first admitted.
+   *
+   * @return fails with a {@link NotEnrolledException} if the enroller refuses. The node keeps applying, so you may call it again
+   */
+  public Future<MemberStatus> enrolled() {
+    return bus.call(() -> FutureLoops.repeat(() -> {
+          if (!status().equals(MemberStatus.UNKNOWN)) {
+            return Future.succeededFuture(false);
+          }
+          return new JsonBus(vertx, bus)
+              .askNear(bus.addresses().enrolment(), new JsonObject(), LIST_TIMEOUT_MILLIS)
+              .compose(
+                  state -> !state.getString("refusal").isEmpty()
+                      ? Future.failedFuture(new NotEnrolledException(
+                          "this node is not enrolled: " + state.getString("refusal")))
+                      : FutureLoops.delay(vertx, POLL_MILLIS).map(true),
+                  problem -> Future.failedFuture(
+                      NodeBus.isAbsence(problem)
+                          ? new NodeNotRunningException("node '"
+                              + bus.addresses().node() + "' does not run in a private network")
+                          : problem));
+        }))
+        .map(done -> status());
   }
 
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */

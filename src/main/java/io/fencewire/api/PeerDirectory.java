@@ -16,7 +16,9 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.OpenRequestLimiter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
@@ -127,7 +129,7 @@ final class PeerDirectory {
   }
 
   /** Connects as for a request on this topic, and returns the invitation key in the peer's certificate. */
-  Future<Optional<PeerId>> issuerOf(PeerId peer, String topic, long until, long reachUntil) {
+  Future<Optional<Issuer>> issuerOf(PeerId peer, String topic, long until, long reachUntil) {
     return servers
         .with(client -> orReach(
             peer,
@@ -151,9 +153,7 @@ final class PeerDirectory {
         .compose(replied -> replied.failure() != null
             ? Future.failedFuture(new PeerException(
                 Failure.NOT_CONNECTED, "there is no connection to " + peer.brief()))
-            : Future.succeededFuture(Optional.of(replied.body())
-                .filter(key -> key.size() > 0)
-                .map(key -> PeerId.of(key.toArray()))));
+            : FutureLoops.decode(() -> Issuer.fromBytes(replied.body())));
   }
 
   /** A server's answer, and the link that carries the stream if that server is in another JVM, or else 0. */
@@ -273,7 +273,9 @@ final class PeerDirectory {
   }
 
   private static boolean isForPeers(String topic) {
-    return topic.startsWith(TopicMessage.OF_NODES) && !topic.startsWith(TopicMessage.OF_KEEPERS);
+    return topic.startsWith(TopicMessage.OF_NODES)
+        && !topic.startsWith(TopicMessage.OF_KEEPERS)
+        && EnrollerEntry.nameIn(topic) == null;
   }
 
   private Future<Reached> reach(Reach wanted) {

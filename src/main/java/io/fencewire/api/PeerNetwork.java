@@ -881,6 +881,11 @@ public final class PeerNetwork {
         .map(reply -> reply.getBoolean("isDismissed")));
   }
 
+  /** The enroller that this node runs, if it has {@code network.enrollerKey}. */
+  public Enroller enroller() {
+    return new Enroller(vertx, bus);
+  }
+
   DeviceListClient deviceService() {
     return devices;
   }

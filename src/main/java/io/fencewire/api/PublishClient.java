@@ -295,6 +295,7 @@ final class PublishClient {
     return switch (published.obstacle()) {
       case CLOSING -> new NodeClosingException(problem);
       case QUEUE_FULL -> new PublishQueueFullException(problem);
+      case NOT_ENROLLED -> new NotEnrolledException(problem);
     };
   }
 

@@ -33,6 +33,7 @@ import io.fencewire.service.blob.BlobVerticle;
 import io.fencewire.service.devices.AuthorCollector;
 import io.fencewire.service.devices.DeviceSettings;
 import io.fencewire.service.devices.DeviceVerticle;
+import io.fencewire.service.enrol.EnrolmentVerticle;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.MembershipVerticle;
@@ -174,7 +175,7 @@ public final class NodeAssembly {
    * Creates the verticles, in the order of their start. Call it once.
    *
    * <p>First come the membership of a private network, heartbeat, history, the file service, gossip, the configured
-   * tables, the groups and the device list, so that they are ready for the first connection. Then come the servers, which share a port,
+   * tables, the groups, the device list and enrolment, so that they are ready for the first connection. Then come the servers, which share a port,
    * and the refresher, which starts to dial. Last come reach, work, the LAN beacons, the witness, the JSON gateway
    * and the verticle that drains running jobs.
    *
@@ -185,6 +186,9 @@ public final class NodeAssembly {
     reportExposure();
     List<Deployable> parts = new ArrayList<>();
     if (membership != null) {
+      if (options.gossip().carry() != GossipOptions.Carry.ALL) {
+        membership.state().setEdge();
+      }
       MembershipVerticle member = new MembershipVerticle(node, membership);
       WebSocketSettings webSocket = options.server().run().webSocket();
       parts.add(webSocket.listen() == null ? member : member.withWebSocket(webSocket.url()));
@@ -201,6 +205,15 @@ public final class NodeAssembly {
     }
     if (has(Role.GOSSIP) && options.gossip().signs()) {
       parts.add(deviceService());
+    }
+    if (membership != null) {
+      parts.add(new EnrolmentVerticle(
+          node,
+          membership,
+          identity,
+          options.member().enrolment(),
+          journal,
+          environment.newSecureRandom()));
     }
     if (has(Role.SERVER)) {
       servers.add(environment.newServer(node, options.server().share(0), identity));

@@ -194,6 +194,26 @@ public record BusAddresses(String node) {
     return deviceList() + ".of." + jvm;
   }
 
+  /** Where the state of the node's own enrolment is asked for. */
+  public String enrolment() {
+    return prefix() + "enrolment";
+  }
+
+  /** Where the servers of one JVM pass on the steps of enrolments. */
+  public String enrolment(String jvm) {
+    return enrolment() + ".of." + jvm;
+  }
+
+  /** Where the node's enroller makes codes. */
+  public String enroller() {
+    return prefix() + "enroller";
+  }
+
+  /** Where an application decides on the devices that apply without a code. */
+  public String enrolmentApprover() {
+    return enroller() + ".approver";
+  }
+
   /** Where a request with a deadline is checked before a JSON consumer gets it. */
   public String deadlines() {
     return prefix() + "deadlines";

@@ -13,6 +13,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import org.jspecify.annotations.Nullable;
 
 /** Judges dead letters by the present policy of a private network. Thread-safe. */
@@ -68,7 +69,7 @@ public final class DeadLetterFilter {
   public LetterClaim claimOf(Letter letter, String readerTopic) {
     PeerId author = letter.id().log().author();
     Letter.Proof proof = letter.proof();
-    PeerId issuer =
+    Issuer issuer =
         proof != null ? proof.issuer() : policy == null ? null : policy.issuerOf(author);
     return new LetterClaim(
         new BatchOrigin(author, issuer, letter.topic().isEmpty() ? readerTopic : letter.topic()),

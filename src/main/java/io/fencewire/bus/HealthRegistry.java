@@ -32,6 +32,8 @@ public final class HealthRegistry {
     /** A machine that stands in for this one is missing, which degrades the node. */
     REDUNDANCY,
 
+    /** The node is not enrolled, or its enroller can't enrol, which degrades the node. */
+    ENROLMENT,
     /** Another node's clock is ahead. That may be its own fault, so it does not degrade this node. */
     CLOCK,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */

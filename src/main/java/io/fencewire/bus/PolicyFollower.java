@@ -92,7 +92,7 @@ public final class PolicyFollower {
       ByteReader member = ByteReader.of(notice.member());
       PolicyState state = states.apply(PrivateNetwork.decode(member), MemberNode.decode(member));
       boolean isNewer = PolicyVersion.decode(ByteReader.of(notice.version()))
-          .isAfter(state.current().version());
+          .isAfter(state.forHandshake().version());
       List<KnownHub> hubs = KnownHub.decode(ByteReader.of(notice.hubs()));
       return (isNewer
               ? ask(notice, Bytes.EMPTY).compose(policy -> offer(state, policy))

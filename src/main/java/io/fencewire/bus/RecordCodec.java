@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,8 @@ final class RecordCodec {
           null,
           (value, out) -> out.bytes(((PeerId) value).toBytes()),
           in -> PeerId.of(in.array(PeerId.SIZE, "identity"))),
+      Issuer.class,
+      new IssuerForm(),
       WireMessage.class,
       form(null, (value, out) -> encodeFrame((WireMessage) value, out), RecordCodec::decodeFrame)));
 
@@ -112,6 +116,45 @@ final class RecordCodec {
     /** What stands for one that an older version has not written. */
     default @Nullable Object missing() {
       return null;
+    }
+
+    /** Writes a component that may be null. */
+    default void writeOptional(@Nullable Object value, ByteWriter out) {
+      out.u8(value == null ? 0 : 1);
+      if (value != null) {
+        write(value, out);
+      }
+    }
+
+    default @Nullable Object readOptional(ByteReader in) throws WireException {
+      return in.flag("presence") ? read(in) : null;
+    }
+  }
+
+  /** An invitation's has the bytes of its key, which earlier releases have in its place. */
+  private static final class IssuerForm implements Form {
+    @Override
+    public void write(Object value, ByteWriter out) {
+      writeOptional(value, out);
+    }
+
+    @Override
+    public Object read(ByteReader in) throws WireException {
+      Issuer issuer = Issuer.decode(in);
+      if (issuer == null) {
+        throw new WireException("an element is no issuer");
+      }
+      return issuer;
+    }
+
+    @Override
+    public void writeOptional(@Nullable Object value, ByteWriter out) {
+      Issuer.encode((Issuer) value, out);
+    }
+
+    @Override
+    public @Nullable Object readOptional(ByteReader in) throws WireException {
+      return Issuer.decode(in);
     }
   }
 
@@ -316,11 +359,10 @@ final class RecordCodec {
       out.u32(0);
       for (int i = 0; i < forms.length; i++) {
         Object value = component(record, accessors[i]);
-        if (!primitive[i]) {
-          out.u8(value == null ? 0 : 1);
-        }
-        if (value != null) {
-          forms[i].write(value, out);
+        if (primitive[i]) {
+          forms[i].write(Objects.requireNonNull(value), out);
+        } else {
+          forms[i].writeOptional(value, out);
         }
       }
       out.u32At(start, out.size() - start - Integer.BYTES);
@@ -334,8 +376,8 @@ final class RecordCodec {
         for (int i = 0; i < forms.length; i++) {
           if (part.remaining() == 0) {
             values[i] = forms[i].missing();
-          } else if (primitive[i] || part.flag("presence")) {
-            values[i] = forms[i].read(part);
+          } else {
+            values[i] = primitive[i] ? forms[i].read(part) : forms[i].readOptional(part);
           }
         }
         return constructor.newInstance(values);

@@ -2,6 +2,7 @@ package io.fencewire.bus;
 
 import io.fencewire.bus.message.DirectMessage.ServicesChanged;
 import io.fencewire.peer.Service;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -26,7 +27,9 @@ public final class ServiceRegistry {
 
   /** Lists a service until its consumer, one of {@link NodeBus#serve}, is unregistered. */
   public <T> MessageConsumer<T> add(Service service, MessageConsumer<T> consumer) {
-    if (!bus.isClustered() && !TopicMessage.isInternal(service.topic())) {
+    if (!bus.isClustered()
+        && (!TopicMessage.isInternal(service.topic())
+            || EnrollerEntry.nameIn(service.topic()) != null)) {
       Entry entry = new Entry(service, consumer);
       entries.put(key(consumer.address()), entry);
       calls.add(consumer, () -> {

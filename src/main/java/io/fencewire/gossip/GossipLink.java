@@ -15,6 +15,7 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -62,7 +63,7 @@ final class GossipLink {
   private final SendWindow window;
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
-  private @Nullable PeerId issuer;
+  private @Nullable Issuer issuer;
   private ReadScope scope = ReadScope.ALL;
   private @Nullable TopicFilter requested;
   private @Nullable TopicFilter filter;
@@ -186,11 +187,11 @@ final class GossipLink {
 
   /** The key that has signed the peer's certificate; null if it has none. */
   @Nullable
-  PeerId issuer() {
+  Issuer issuer() {
     return issuer;
   }
 
-  void setIssuer(@Nullable PeerId key) {
+  void setIssuer(@Nullable Issuer key) {
     issuer = key;
   }
 

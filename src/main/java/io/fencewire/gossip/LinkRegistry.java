@@ -13,6 +13,7 @@ import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -93,7 +94,7 @@ final class LinkRegistry {
   }
 
   /** A connection is being prepared, or another lease is given on one that is known. */
-  void prepared(PeerConnection connection, @Nullable PeerId issuer, Lease lease) {
+  void prepared(PeerConnection connection, @Nullable Issuer issuer, Lease lease) {
     parting = false;
     GossipLink link = wake(connection.token());
     if (link == null) {

@@ -104,7 +104,7 @@ final class PolicyEnforcer {
     return state == null || isJoining()
         ? ReadScope.ALL
         : authorizer.readScope(
-            state.self().identity(), state.self().certificate().issuer());
+            state.self().identity(), state.issuerOf(state.self().identity()));
   }
 
   /** What the other end of a link may read. */
@@ -118,6 +118,11 @@ final class PolicyEnforcer {
   /** Whether the first policy is still to come. Publishes wait for it. */
   boolean isJoining() {
     return state != null && authorizer.policy() == null;
+  }
+
+  /** Whether this node applies to an enroller, and has no name yet. */
+  boolean awaitsGrant() {
+    return state != null && state.awaitsGrant();
   }
 
   /** Why this node may not publish on a topic; null if it may, or does not know yet. */

@@ -109,6 +109,17 @@ final class PublishPipeline {
     String problem =
         closing.isEmpty() ? format.problem(command.topic(), command.messages()) : closing;
     int all = command.messages().size();
+    if (problem.isEmpty()
+        && policy.awaitsGrant()) { // an outbox would take it, with a certificate that makes it void
+      counters.add(GossipCounter.UNPUBLISHED, all);
+      answer.accept(Published.refused(
+          new LogId(writer.self(), 0),
+          all,
+          "can't publish on '" + command.topic()
+              + "': this node is not enrolled yet; retry when Membership.enrolled() has completed",
+          Published.Obstacle.NOT_ENROLLED));
+      return;
+    }
     String denial = problem.isEmpty() ? policy.denial(command.topic()) : null;
     if (denial != null) {
       counters.add(GossipCounter.UNPUBLISHED, all);

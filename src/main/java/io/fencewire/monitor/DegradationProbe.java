@@ -58,6 +58,8 @@ public final class DegradationProbe {
         findings(bus, HealthRegistry.Subject.CERTIFICATE),
         "damage",
         findings(bus, HealthRegistry.Subject.DAMAGE),
+        "enrolment",
+        findings(bus, HealthRegistry.Subject.ENROLMENT),
         "membership",
         member.compose(gauges -> membership(bus, gauges)),
         "reader",
@@ -126,6 +128,9 @@ public final class DegradationProbe {
   /** A node that was off at its removal learns only of refusals. While a peer admits it, those mean nothing. */
   private static Future<String> membership(NodeBus bus, Map<String, Long> gauges) {
     PolicyState policy = bus.policy();
+    if (policy != null && policy.awaitsGrant()) {
+      return Future.succeededFuture(""); // the cause "enrolment" says why
+    }
     if (policy != null && !policy.status().isActive()) {
       MemberState state = policy.status().state();
       return Future.succeededFuture("this node is "

@@ -13,7 +13,7 @@ public final class InvitationMasker {
   /** No word of a message is this long, and no line of a wrapped invitation is shorter. */
   private static final String PIECE = "[\\w-]{16,}+";
 
-  private static final String PREFIX = "(?i)fw(?:inv|owner|root)[12]";
+  private static final String PREFIX = "(?i)fw(?:inv|owner|root|enrol|code)[12]";
   private static final Pattern START = Pattern.compile(PREFIX + "[\\w-]++");
   private static final Pattern WHOLE = Pattern.compile(PREFIX + PIECE);
 

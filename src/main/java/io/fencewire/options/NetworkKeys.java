@@ -9,7 +9,11 @@ import io.fencewire.common.TextFileDecoder;
 import io.fencewire.gossip.GossipOptions.Carry;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
+import io.fencewire.policy.EnrolmentApplication;
+import io.fencewire.policy.EnrolmentCode;
+import io.fencewire.policy.EnrolmentSettings;
 import io.fencewire.policy.Invitation;
+import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.handshake.HandshakeKind;
 import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
@@ -18,6 +22,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.server.ServerOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,6 +61,35 @@ final class NetworkKeys {
       all -> "",
       "beside the key",
       "where a member stores its certificate and the policy, such as `fencewire.key.network`. If that directory is empty, the node needs an invitation to start");
+
+  static final OptionKey<String> ENROL_CODE = new OptionKey<>(
+      "network.enrolCode",
+      OptionType.secret(
+          "a code, as 'fencewire codes' prints it",
+          text -> EnrolmentCode.parse(text).encode()),
+      all -> "",
+      "none",
+      "the one-time code with which this node gets its name from an enroller. `network.invitation` is then that of the factory image");
+  static final OptionKey<List<String>> ENROLLERS = OptionKey.of(
+      "network.enrollers",
+      OptionType.list(
+          "the names of enrollers", text -> PolicyEditor.name("the enroller's name", text)),
+      List.of(),
+      "the enrollers whose callbacks may give this node its name. It applies to the first that is not retired");
+  static final OptionKey<String> ENROL_DATA = OptionKey.of(
+      "network.enrolData",
+      text("a text", "(?s).*"),
+      "",
+      "what that callback gets, such as a serial number; at most 2,048 bytes. Gateways and hubs can read it");
+  static final OptionKey<String> ENROLLER_KEY = new OptionKey<>(
+      "network.enrollerKey",
+      OptionType.secret(
+          "an enroller's key, as 'enroller add' prints it",
+          text -> Invitation.parse(text, Invitation.Kind.ENROLLER_KEY)
+              .encode(Invitation.Kind.ENROLLER_KEY)),
+      all -> "",
+      "none",
+      "the secret key of the enroller that this node runs. Its ledger is in `storage.directory`. Give one key to one node only");
 
   static final OptionKey<String> GENESIS = new OptionKey<>(
       "network.genesis",
@@ -103,7 +137,18 @@ final class NetworkKeys {
 
   static List<OptionKey<?>> all() {
     return List.of(
-        PROTOCOL, NAME, INVITATION, FOLDER, GENESIS, NODE_TYPE, HANDSHAKE, MESSAGE_VERSION);
+        PROTOCOL,
+        NAME,
+        INVITATION,
+        FOLDER,
+        ENROL_CODE,
+        ENROLLERS,
+        ENROL_DATA,
+        ENROLLER_KEY,
+        GENESIS,
+        NODE_TYPE,
+        HANDSHAKE,
+        MESSAGE_VERSION);
   }
 
   /** How the node joins a private network. */
@@ -118,7 +163,24 @@ final class NetworkKeys {
           NAME, all.get(NAME), "network.invitation is for the network " + invitation.network());
     }
     return new MemberOptions(
-        invitation, all.get(FOLDER).isEmpty() ? null : Path.of(all.get(FOLDER)));
+        invitation, all.get(FOLDER).isEmpty() ? null : Path.of(all.get(FOLDER)), enrolment(all));
+  }
+
+  private static EnrolmentSettings enrolment(NodeSettings all) {
+    byte[] data = all.get(ENROL_DATA).getBytes(StandardCharsets.UTF_8);
+    if (data.length > EnrolmentApplication.DATA_BYTES_MAX) {
+      throw all.wrong(
+          ENROL_DATA,
+          data.length + " bytes",
+          "the limit is " + EnrolmentApplication.DATA_BYTES_MAX);
+    }
+    return new EnrolmentSettings(
+        all.get(ENROL_CODE).isEmpty() ? null : EnrolmentCode.parse(all.get(ENROL_CODE)),
+        all.get(ENROLLERS),
+        Bytes.wrap(data),
+        all.get(ENROLLER_KEY).isEmpty()
+            ? null
+            : Invitation.parse(all.get(ENROLLER_KEY), Invitation.Kind.ENROLLER_KEY));
   }
 
   /** Whether the peers are snarkOS's. */

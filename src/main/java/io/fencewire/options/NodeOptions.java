@@ -9,6 +9,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.policy.Invitation;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.identity.Ed25519Identity;
@@ -307,6 +308,25 @@ public record NodeOptions(
         member,
         isWitness,
         groups);
+  }
+
+  /** Throws a {@link ConfigurationException} if the node could not keep its grant, or its enroller's ledger. */
+  public void mustSuitEnrolment(boolean hasKeyFile) {
+    Invitation key = member.enrolment().enrollerKey();
+    Invitation invitation = member.invitation();
+    if (member.enrolment().applies()
+        && (!hasKeyFile || invitation == null || invitation.seed() == null)) {
+      throw new ConfigurationException(
+          "network.enrolCode and network.enrollers need the image's network.invitation, and a key that outlasts a restart; set that invitation, and data or key");
+    }
+    if (key != null && (journal.folder() == null || key.seed() == null)) {
+      throw new ConfigurationException(
+          "network.enrollerKey needs a directory for its ledger; set data or storage.directory");
+    }
+    if (key != null && invitation != null && !key.network().equals(invitation.network())) {
+      throw new ConfigurationException("network.enrollerKey is for network " + key.network()
+          + ", and network.invitation for " + invitation.network());
+    }
   }
 
   /** The folder of a private network's member, if it has a key file. */

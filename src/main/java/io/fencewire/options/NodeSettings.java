@@ -396,7 +396,7 @@ public final class NodeSettings {
         .orElseThrow(() ->
             wrong(variable, text, "there is no key of this name" + similarVariable(variable)));
     // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
-    if (InvisibleCharacters.areLost(text) && !isInvitation(key)) {
+    if (InvisibleCharacters.areLost(text) && !isSecret(key)) {
       throw new IllegalArgumentException(variable + " = "
           + (ProxyKeys.maySpillPassword(variable, text)
               ? InvitationMasker.MASK
@@ -426,10 +426,16 @@ public final class NodeSettings {
     return key.name().equals(NetworkKeys.INVITATION.name());
   }
 
+  private static boolean isSecret(OptionKey<?> key) {
+    return isInvitation(key)
+        || key.name().equals(NetworkKeys.ENROL_CODE.name())
+        || key.name().equals(NetworkKeys.ENROLLER_KEY.name());
+  }
+
   private static Object parse(Input input) {
     OptionKey<?> key = input.key;
     Object raw = input.raw;
-    if (!isInvitation(key) && InvitationMasker.isIn(String.valueOf(raw))) {
+    if (!isSecret(key) && InvitationMasker.isIn(String.valueOf(raw))) {
       // As a name or a path it would be logged.
       throw wrong(
           input.label(),
@@ -459,7 +465,7 @@ public final class NodeSettings {
   }
 
   private Object shown(OptionKey<?> key, Names names) {
-    return (isInvitation(key) || ProxyKeys.isSecret(key)) && !"".equals(get(key))
+    return (isSecret(key) || ProxyKeys.isSecret(key)) && !"".equals(get(key))
         ? InvitationMasker.MASK
         : written(key, names);
   }

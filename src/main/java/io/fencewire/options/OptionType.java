@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -78,14 +79,20 @@ record OptionType<T>(
 
   /** An invitation, or an empty string for none. */
   static OptionType<String> invitation() {
-    return asGiven("an invitation, as 'member invite' prints it", text -> {
+    return secret(
+        "an invitation, as 'member invite' prints it",
+        text ->
+            Invitation.parse(text, Invitation.Kind.INVITATION).encode(Invitation.Kind.INVITATION));
+  }
+
+  /** A secret in its usual form, which {@link InvitationMasker} knows, or an empty string for none. */
+  static OptionType<String> secret(String form, UnaryOperator<String> normalizer) {
+    return asGiven(form, text -> {
       if (text.equals(InvitationMasker.MASK)) {
         throw new WrongItem("this is the mask that 'fencewire config' prints in its place", null);
       }
       try {
-        return text.isEmpty()
-            ? text
-            : Invitation.parse(text, Invitation.Kind.INVITATION).encode(Invitation.Kind.INVITATION);
+        return text.isEmpty() ? text : normalizer.apply(text);
       } catch (IllegalArgumentException wrong) {
         throw new WrongItem(String.valueOf(wrong.getMessage()), wrong);
       }

@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,8 @@ public final class Authorizer {
   private final Bytes networkId;
   private final Map<Manifest.Name, Manifest> manifests = new LinkedHashMap<>();
   private final List<Manifest.Name> missing = new ArrayList<>();
+  // The prefixes of the topics of those manifests that this node neither has nor needs.
+  private final List<String> skippedTopics = new ArrayList<>();
 
   // While a manifest is missing: the last complete authorizer since the start, if there was one.
   private final @Nullable Authorizer settled;
@@ -48,25 +53,41 @@ public final class Authorizer {
   // Each request of a device needs its scope, and expanding the patterns of a role takes long.
   private final Map<Certified, ReadScope> scopes = new BoundedMap<>(SCOPES_MAX, true);
 
-  private record Certified(PeerId node, @Nullable PeerId issuer) {}
+  private record Certified(PeerId node, @Nullable Issuer issuer) {}
 
   Authorizer(@Nullable Policy policy, Map<Manifest.Name, Manifest> known) {
     this(policy, known, null);
   }
 
-  /** Follows another one. Keeps those of the manifests that the policy names. */
   Authorizer(
       @Nullable Policy policy, Map<Manifest.Name, Manifest> known, @Nullable Authorizer before) {
+    this(policy, known, before, name -> true);
+  }
+
+  /**
+   * Follows another one. Keeps those of the manifests that the policy names.
+   *
+   * @param policy with its seals
+   * @param isNeeded whether a manifest that is not here counts as missing
+   */
+  Authorizer(
+      @Nullable Policy policy,
+      Map<Manifest.Name, Manifest> known,
+      @Nullable Authorizer before,
+      Predicate<Manifest.Name> isNeeded) {
     this.policy = policy;
     this.networkId = policy == null ? Bytes.EMPTY : policy.network().id();
-    for (Manifest.Name name :
-        policy == null ? List.<Manifest.Name>of() : policy.content().manifests()) {
-      Manifest manifest = known.get(name);
-      if (manifest == null) {
-        missing.add(name);
-      } else {
-        manifests.put(name, manifest);
-      }
+    if (policy != null) {
+      Stream.concat(policy.content().manifests().stream(), policy.sealNames()).forEach(name -> {
+        Manifest manifest = known.get(name);
+        if (manifest != null) {
+          manifests.put(name, manifest);
+        } else if (isNeeded.test(name)) {
+          missing.add(name);
+        } else if (policy.content().manifests().contains(name)) {
+          skippedTopics.addAll(policy.delegation().topicsOf(name));
+        }
+      });
     }
     this.settled =
         missing.isEmpty() || before == null ? null : before.isComplete() ? before : before.settled;
@@ -91,23 +112,28 @@ public final class Authorizer {
     return Collections.unmodifiableMap(manifests);
   }
 
-  /** Those that are not. */
+  /** Those that are not, and that this node needs. */
   public List<Manifest.Name> missingManifests() {
     return Collections.unmodifiableList(missing);
   }
 
-  /** Whether it has a policy and all its manifests. */
+  /** Whether it has a policy, and all of its manifests that this node needs. */
   public boolean isComplete() {
     return policy != null && missing.isEmpty();
   }
 
   /** See {@link Policy#member}. */
-  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+  public MemberStatus member(PeerId node, @Nullable Issuer issuer) {
     return policy == null ? MemberStatus.UNKNOWN : policy.member(node, issuer);
   }
 
+  /** The same for a hub. Only the owner can name one, so no enroller's grant counts. */
+  MemberStatus listedMember(PeerId node, @Nullable Issuer issuer) {
+    return member(node, issuer == null || issuer.isNamed() ? null : issuer);
+  }
+
   /** Why a node may not do this now; null if it may. */
-  public @Nullable String denial(PeerId node, @Nullable PeerId issuer, Right right, String topic) {
+  public @Nullable String denial(PeerId node, @Nullable Issuer issuer, Right right, String topic) {
     if (isOpen()) {
       return null;
     }
@@ -120,12 +146,18 @@ public final class Authorizer {
               "may not publish on '" + topic + "': the owner is taking that right away")
           : null;
     }
+    if (policy != null
+        && right != Right.PUBLISH
+        && topic.equals(Right.MEMBERS)
+        && policy.missingSeal(node, issuer) != null) {
+      return null; // that node may be the only one from which the seal can be fetched
+    }
     return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
   }
 
   /** Why a node lacks a right that no wildcard grants; null if it is the owner, or its role names this topic among its requests. */
   public @Nullable String explicitDenial(
-      PeerId node, @Nullable PeerId issuer, String topic, String action) {
+      PeerId node, @Nullable Issuer issuer, String topic, String action) {
     MemberStatus member = member(node, issuer);
     if (isOpen()) {
       return "in an open network, only hubs may " + action;
@@ -143,11 +175,12 @@ public final class Authorizer {
   }
 
   /** The topics on which a node may publish. */
-  public TopicFilter publishTopics(PeerId node, @Nullable PeerId issuer) {
+  public TopicFilter publishTopics(PeerId node, @Nullable Issuer issuer) {
     MemberStatus member = member(node, issuer);
     return policy == null
         ? TopicFilter.ALL
-        : ReadScope.of(policy.publishes(member.role()), node, member.name()).topics();
+        : ReadScope.of(policy.publishes(member.role()), node, member.name(), policy.knowsLevels())
+            .topics();
   }
 
   /** Whether the policy can limit what a member reads. */
@@ -156,7 +189,7 @@ public final class Authorizer {
   }
 
   /** What may be sent to a node. Compute it once for each peer and policy. */
-  public ReadScope readScope(PeerId node, @Nullable PeerId issuer) {
+  public ReadScope readScope(PeerId node, @Nullable Issuer issuer) {
     if (isOpen() || (policy != null && policy.format() == 1)) {
       return ReadScope.ALL;
     }
@@ -169,11 +202,11 @@ public final class Authorizer {
     MemberStatus member = member(one.node, one.issuer);
     return policy == null || !member.isActive()
         ? ReadScope.NONE
-        : ReadScope.of(policy.reads(member.role()), one.node, member.name());
+        : ReadScope.of(policy.reads(member.role()), one.node, member.name(), policy.knowsLevels());
   }
 
   /** Why a node may not read a topic, or any topic of a pattern; null if it may. */
-  public @Nullable String readDenial(PeerId node, @Nullable PeerId issuer, String selector) {
+  public @Nullable String readDenial(PeerId node, @Nullable Issuer issuer, String selector) {
     return readScope(node, issuer).overlaps(TopicSelector.of(selector))
         ? null
         : denial(node, member(node, issuer), "may not read '" + TopicSelector.text(selector) + "'");
@@ -194,7 +227,7 @@ public final class Authorizer {
   }
 
   /** Whether such batches are valid without a manifest. */
-  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+  public boolean permits(PeerId author, @Nullable Issuer issuer, String topic) {
     return policy == null ? isOpen() : policy.permits(author, issuer, topic);
   }
 
@@ -214,7 +247,16 @@ public final class Authorizer {
         return Verdict.VALID;
       }
     }
-    return isComplete() ? Verdict.VOID : Verdict.UNDECIDED;
+    return isComplete() && !mayBeSkipped(batch.log().author(), batch.issuer(), batch.topic())
+        ? Verdict.VOID
+        : Verdict.UNDECIDED;
+  }
+
+  /** Whether a manifest or a seal that this node does not fetch may keep such a batch valid. */
+  private boolean mayBeSkipped(PeerId author, @Nullable Issuer issuer, String topic) {
+    Manifest.Name seal = policy == null ? null : policy.missingSeal(author, issuer);
+    return (seal != null && !missing.contains(seal))
+        || skippedTopics.stream().anyMatch(topic::startsWith);
   }
 
   /**
@@ -224,13 +266,15 @@ public final class Authorizer {
   public boolean isVoid(Batch batch) {
     return policy != null
         && judge(batch) != Verdict.VALID
+        && !mayBeSkipped(batch.log().author(), batch.issuer(), batch.topic())
         && (settled == null || settled.isVoid(batch));
   }
 
   /** The same for a batch of which only these facts are left. An empty digest is in no manifest. */
-  public boolean isVoid(PeerId author, @Nullable PeerId issuer, String topic, Bytes digest) {
+  public boolean isVoid(PeerId author, @Nullable Issuer issuer, String topic, Bytes digest) {
     return policy != null
         && !policy.permits(author, issuer, topic)
+        && !mayBeSkipped(author, issuer, topic)
         && (digest.size() != Manifest.DIGEST_SIZE
             || manifests.values().stream().noneMatch(one -> one.has(digest.toArray())))
         && (settled == null || settled.isVoid(author, issuer, topic, digest));

@@ -1,6 +1,7 @@
 package io.fencewire.policy;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +53,7 @@ public record GroupHubList(
       return role == null;
     }
     Set<@Nullable PeerId> keys = new HashSet<>(known);
-    known.forEach(hub -> keys.add(state.issuerOf(hub)));
+    known.forEach(hub -> keys.add(Issuer.keyOf(state.issuerOf(hub))));
     return known.size() > 1
         && policy.content().entries().stream()
             .filter(entry -> entry.member().isActive() && entry.member().role().equals(role.name()))

@@ -148,7 +148,7 @@ public final class HubDirectory {
   }
 
   private MemberStatus memberOf(MemberNode node) {
-    return policy.get().member(node.identity(), node.certificate().issuer());
+    return policy.get().listedMember(node.identity(), node.certificate().issuer());
   }
 
   private boolean isHub(MemberNode node) {

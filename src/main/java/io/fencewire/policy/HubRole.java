@@ -59,7 +59,7 @@ public record HubRole(String name) {
   /** Whether a node is an active member with this role, as far as its certificate is known. */
   public boolean includes(PolicyState policy, PeerId node) {
     policy.followHubs(name);
-    MemberStatus member = policy.current().member(node, policy.issuerOf(node));
+    MemberStatus member = policy.current().listedMember(node, policy.issuerOf(node));
     return member.isActive() && member.role().equals(name);
   }
 

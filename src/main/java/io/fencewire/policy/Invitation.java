@@ -38,7 +38,8 @@ public record Invitation(
   public enum Kind {
     INVITATION("fwinv", "the invitation"),
     OWNER_KEY("fwowner", "the owner key"),
-    ROOT_KEY("fwroot", "the root key");
+    ROOT_KEY("fwroot", "the root key"),
+    ENROLLER_KEY("fwenrol", "an enroller's key");
 
     private final String prefix;
     private final String noun;

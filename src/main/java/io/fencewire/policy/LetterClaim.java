@@ -5,6 +5,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
@@ -29,22 +30,17 @@ public record LetterClaim(BatchOrigin origin, Bytes digest) {
 
   /** docs/internals/protocol.md has the format. */
   public void encode(ByteWriter out) {
-    PeerId issuer = origin.issuer();
+    Issuer issuer = origin.issuer();
     byte[] topic = origin.topic().getBytes(StandardCharsets.UTF_8);
     out.bytes(origin.author().toBytes());
-    (issuer == null ? out.u8(0) : out.u8(1).bytes(issuer.toBytes()))
-        .u8(topic.length)
-        .bytes(topic)
-        .bytes(digest);
+    Issuer.encode(issuer, out).u8(topic.length).bytes(topic).bytes(digest);
   }
 
   /** Reads what {@link #encode} has written. */
   public static LetterClaim decode(ByteReader in) throws WireException {
     return new LetterClaim(
         new BatchOrigin(
-            PeerId.of(in.array(PeerId.SIZE, "author")),
-            in.flag("has issuer") ? PeerId.of(in.array(PeerId.SIZE, "issuer")) : null,
-            TopicMessage.decode(in)),
+            PeerId.of(in.array(PeerId.SIZE, "author")), Issuer.decode(in), TopicMessage.decode(in)),
         in.bytes(Manifest.DIGEST_SIZE, "digest"));
   }
 }

@@ -6,18 +6,22 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An invitation key's signature over a node key, and the node's own signature over that. Batches
+ * An invitation's or an enroller's signature over a node key, and the node's own signature over that. Batches
  * carry only the first part: their signature covers it.
  *
- * @param grant the invitation key and its signature
+ * @param grant the issuer's key, its signature, and an enroller's {@link Issuer#naming}
  * @param acceptance shows that the node uses this certificate. Anyone with the invitation can make
  *     a grant for any key
  */
 public record MemberCertificate(Bytes grant, Bytes acceptance) {
+  private static final int REPLICA = 1;
+  private static final int NAMED = 2;
+
   /** That of a node which the policy lists by its own key. */
   public static final MemberCertificate NONE = new MemberCertificate(
       Bytes.wrap(new byte[Batch.CERTIFICATE_SIZE]),
@@ -26,28 +30,59 @@ public record MemberCertificate(Bytes grant, Bytes acceptance) {
   /** Certifies a node with an invitation's key. */
   public static MemberCertificate issue(
       PrivateNetwork network, SigningIdentity issuer, SigningIdentity node) {
-    Bytes signature = issuer.sign(network.digest("member", node.peerId().toBytes()));
-    byte[] grant = new ByteWriter(Batch.CERTIFICATE_SIZE)
-        .bytes(issuer.peerId().toBytes())
-        .bytes(signature)
-        .toArray();
-    return new MemberCertificate(Bytes.wrap(grant), node.sign(network.digest("accept", grant)));
+    return accept(network, grant(network, issuer, Issuer.of(issuer.peerId()), node.peerId()), node);
   }
 
-  /** The invitation key; null for {@link #NONE}. */
-  public @Nullable PeerId issuer() {
+  /** Signs the first part for a node. */
+  public static Bytes grant(
+      PrivateNetwork network, SigningIdentity key, Issuer issuer, PeerId node) {
+    return Bytes.wrap(new ByteWriter(Batch.CERTIFICATE_SIZE)
+        .bytes(key.peerId().toBytes())
+        .bytes(key.sign(digest(network, issuer, node)))
+        .bytes(issuer.naming())
+        .toArray());
+  }
+
+  /** Adds the node's own signature to its grant. */
+  public static MemberCertificate accept(
+      PrivateNetwork network, Bytes grant, SigningIdentity node) {
+    return new MemberCertificate(grant, node.sign(network.digest("accept", grant.toArray())));
+  }
+
+  /** What the issuer signs. A seal lists these hashes. */
+  public static byte[] digest(PrivateNetwork network, Issuer issuer, PeerId node) {
+    return issuer.isNamed()
+        ? network.digest(
+            "named member",
+            new ByteWriter(128)
+                .bytes(node.toBytes())
+                .bytes(Issuer.toBytes(issuer))
+                .toArray())
+        : network.digest("member", node.toBytes());
+  }
+
+  /** What it says; null for {@link #NONE}. */
+  public @Nullable Issuer issuer() {
     return equals(NONE) ? null : issuerOf(grant);
   }
 
-  static PeerId issuerOf(Bytes grant) {
-    return PeerId.of(grant.slice(0, PeerId.SIZE).unwrap());
+  /** The grant has been decoded before, or was made here. */
+  static Issuer issuerOf(Bytes grant) {
+    try {
+      return Batch.issuerOf(ByteReader.of(grant));
+    } catch (WireException malformed) {
+      throw new IllegalArgumentException(malformed);
+    }
   }
 
-  static boolean isGranted(PrivateNetwork network, PeerId node, Bytes grant, SignatureCheck check) {
+  /** Whether the issuer's signature in a well-formed grant is right for this node. */
+  public static boolean isGranted(
+      PrivateNetwork network, PeerId node, Bytes grant, SignatureCheck check) {
+    Issuer issuer = issuerOf(grant);
     return check.verify(
-        issuerOf(grant),
-        network.digest("member", node.toBytes()),
-        grant.slice(PeerId.SIZE, grant.size()));
+        issuer.key(),
+        digest(network, issuer, node),
+        grant.slice(PeerId.SIZE, Batch.CERTIFICATE_SIZE));
   }
 
   /** Whether both signatures are right for this node. */
@@ -57,15 +92,30 @@ public record MemberCertificate(Bytes grant, Bytes acceptance) {
             && check.verify(node, network.digest("accept", grant.toArray()), acceptance));
   }
 
-  /** Writes 160 bytes. */
-  public void encode(ByteWriter out) {
-    out.bytes(grant).bytes(acceptance);
+  /** Writes 160 bytes, a byte of flags, and the naming of an enroller's grant. */
+  void encode(boolean isReplica, ByteWriter out) {
+    Bytes naming = grant.slice(Batch.CERTIFICATE_SIZE, grant.size());
+    out.bytes(grant.slice(0, Batch.CERTIFICATE_SIZE))
+        .bytes(acceptance)
+        .u8((isReplica ? REPLICA : 0) | (naming.size() > 0 ? NAMED : 0))
+        .bytes(naming);
   }
 
   /** Reads what {@link #encode} has written. */
-  public static MemberCertificate decode(ByteReader in) throws WireException {
-    return new MemberCertificate(
-        in.bytes(Batch.CERTIFICATE_SIZE, "certificate"),
-        in.bytes(PolicyCodec.SIGNATURE_SIZE, "acceptance"));
+  static MemberNode decode(PeerId node, ByteReader in) throws WireException {
+    Bytes signed = in.bytes(Batch.CERTIFICATE_SIZE, "certificate");
+    Bytes acceptance = in.bytes(PolicyCodec.SIGNATURE_SIZE, "acceptance");
+    int flags = in.u8("flags");
+    if (flags > (REPLICA | NAMED)) {
+      throw new WireException("a certificate has the unknown flags " + flags);
+    }
+    ByteWriter grant = new ByteWriter(Batch.CERTIFICATE_SIZE).bytes(signed);
+    if ((flags & NAMED) != 0) {
+      grant.bytes(Issuer.readNaming(issuerOf(signed).key(), in).naming());
+    }
+    return new MemberNode(
+        node,
+        new MemberCertificate(Bytes.wrap(grant.toArray()), acceptance),
+        (flags & REPLICA) != 0);
   }
 }

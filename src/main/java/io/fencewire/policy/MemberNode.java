@@ -1,6 +1,7 @@
 package io.fencewire.policy;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.WireException;
@@ -11,18 +12,22 @@ import io.fencewire.protocol.wire.WireException;
  * @param isReplica whether it stores messages on disk. That claim is unsigned
  */
 public record MemberNode(PeerId identity, MemberCertificate certificate, boolean isReplica) {
+  /** Whether its certificate is an enroller's. */
+  public boolean isEnrolled() {
+    return certificate.grant().size() > Batch.CERTIFICATE_SIZE;
+  }
+
   /** Writes all but the identity. */
   public void encodeClaims(ByteWriter out) {
-    certificate.encode(out);
-    out.u8(isReplica ? 1 : 0);
+    certificate.encode(isReplica, out);
   }
 
   /** Reads what {@link #encodeClaims} has written. */
   public static MemberNode decodeClaims(PeerId identity, ByteReader in) throws WireException {
-    return new MemberNode(identity, MemberCertificate.decode(in), in.flag("replica"));
+    return MemberCertificate.decode(identity, in);
   }
 
-  /** Writes 193 bytes. */
+  /** Writes 193 bytes, and the naming of an enroller's grant. */
   public void encode(ByteWriter out) {
     encodeClaims(out.bytes(identity.toBytes()));
   }

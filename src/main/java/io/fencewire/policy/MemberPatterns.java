@@ -24,7 +24,7 @@ public record MemberPatterns(List<String> patterns) {
   /** Checks one pattern, and normalizes it as the policy does a name. */
   public static String parse(String text) {
     String pattern = Normalizer.normalize(text.strip(), Normalizer.Form.NFC);
-    if (!pattern.equals("*") && !PolicyCodec.isName(pattern.replaceFirst("\\*\\z", ""))) {
+    if (!pattern.equals("*") && !PolicyCodec.hasLevels(pattern.replaceFirst("/?\\*\\z", ""))) {
       throw new IllegalArgumentException("expected a member's name, or a prefix followed by *, not "
           + InvisibleCharacters.quoted(text));
     }

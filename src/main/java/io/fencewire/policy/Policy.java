@@ -12,9 +12,11 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +36,12 @@ public final class Policy {
   /** The first version of the wire extensions whose nodes know format 2. */
   public static final int FORMAT_2_EXTENSIONS = 5;
 
+  /** The same for format 3. */
+  public static final int FORMAT_3_EXTENSIONS = 7;
+
+  /** The built-in role of format 3 whose invitations only permit to apply to an enroller. */
+  public static final String APPLICANT_ROLE = "applicant";
+
   private static final RoleRights NO_RIGHTS =
       new RoleRights(OWNER.role(), List.of(), List.of(), List.of());
 
@@ -41,8 +49,11 @@ public final class Policy {
   private final Content content;
   private final Bytes bytes;
   private final PolicyVersion version;
-  private final Map<String, RoleRights> roles = new HashMap<>();
-  private final Map<PeerId, PolicyEntry> entries = new HashMap<>();
+  private final Map<String, RoleRights> roles;
+  private final Map<PeerId, PolicyEntry> entries;
+  private final Map<PeerId, EnrollerEntry> enrollers;
+  private final Map<Manifest.Name, Manifest> seals;
+  private final @Nullable PeerId holder;
 
   /**
    * What the owner signs.
@@ -66,6 +77,10 @@ public final class Policy {
       this(owner, number, roles, entries, manifests, null);
     }
 
+    int format() {
+      return extension == null ? 1 : extension.delegation == null ? 2 : 3;
+    }
+
     Content with(List<RoleRights> otherRoles, Extension otherExtension) {
       return new Content(
           owner, number, List.copyOf(otherRoles), entries, manifests, otherExtension);
@@ -78,15 +93,21 @@ public final class Policy {
    * @param reads the patterns that each role may read
    * @param listsUrls whether the bootstrap addresses include the network's URLs, if it has any
    * @param ancestors the short hashes of the earlier versions in this epoch, the latest first
+   * @param delegation null in format 2
    */
   public record Extension(
       Map<String, List<String>> reads,
       List<DialTarget> bootstrap,
       boolean listsUrls,
       List<Bytes> ancestors,
-      @Nullable Notice notice) {
+      @Nullable Notice notice,
+      @Nullable Delegation delegation) {
     Extension withReads(Map<String, List<String>> other) {
-      return new Extension(Map.copyOf(other), bootstrap, listsUrls, ancestors, notice);
+      return new Extension(Map.copyOf(other), bootstrap, listsUrls, ancestors, notice, delegation);
+    }
+
+    Extension withDelegation(Delegation other) {
+      return new Extension(reads, bootstrap, listsUrls, ancestors, notice, other);
     }
 
     /** The URLs come last, as they do when the policy is read. */
@@ -98,7 +119,8 @@ public final class Policy {
               .toList(),
           withUrls,
           ancestors,
-          notice);
+          notice,
+          delegation);
     }
   }
 
@@ -115,8 +137,77 @@ public final class Policy {
     this.bytes = bytes;
     this.version = new PolicyVersion(
         content.owner.epoch(), content.number, Bytes.wrap(Sha256.of(bytes.toArray())));
+    this.roles = new HashMap<>();
+    this.entries = new HashMap<>();
+    this.enrollers = new HashMap<>();
+    this.seals = Map.of();
+    this.holder = null;
     content.roles.forEach(role -> roles.put(role.name(), role));
     content.entries.forEach(entry -> entries.put(entry.key(), entry));
+    delegation().enrollers().forEach(enroller -> enrollers.put(enroller.key(), enroller));
+  }
+
+  private Policy(Policy same, Map<Manifest.Name, Manifest> seals, @Nullable PeerId holder) {
+    this.network = same.network;
+    this.content = same.content;
+    this.bytes = same.bytes;
+    this.version = same.version;
+    this.roles = same.roles;
+    this.entries = same.entries;
+    this.enrollers = same.enrollers;
+    this.seals = seals;
+    this.holder = holder;
+  }
+
+  /**
+   * The same with those of these manifests that are its seals. Without its seal, a sealed enroller's grants admit nobody.
+   *
+   * @param self a node that takes its own grant for valid while it lacks the seal, because its peers decide that
+   */
+  Policy withSeals(Map<Manifest.Name, Manifest> known, @Nullable PeerId self) {
+    Map<Manifest.Name, Manifest> found = new HashMap<>();
+    sealNames().filter(known::containsKey).forEach(name -> found.put(name, known.get(name)));
+    return sealNames().findAny().isEmpty() ? this : new Policy(this, found, self);
+  }
+
+  Map<Manifest.Name, Manifest> seals() {
+    return seals;
+  }
+
+  /** The manifests of the seals. An empty seal needs none. */
+  Stream<Manifest.Name> sealNames() {
+    return enrollers().stream()
+        .flatMap(enroller -> Stream.ofNullable(enroller.seal()))
+        .filter(name -> name.count() > 0)
+        .distinct();
+  }
+
+  /** The seal without which it can't judge a node; null if there is none. */
+  public Manifest.@Nullable Name missingSeal(PeerId node, @Nullable Issuer issuer) {
+    EnrollerEntry enroller = enrollerOf(node, issuer);
+    Manifest.Name seal = enroller == null ? null : enroller.seal();
+    return seal == null || seal.count() == 0 || seals.containsKey(seal) ? null : seal;
+  }
+
+  Delegation delegation() {
+    return content.extension == null || content.extension.delegation == null
+        ? Delegation.EMPTY
+        : content.extension.delegation;
+  }
+
+  /** The enrollers, the oldest first. */
+  public List<EnrollerEntry> enrollers() {
+    return delegation().enrollers();
+  }
+
+  /** Null if no enroller has this key. */
+  public @Nullable EnrollerEntry enroller(PeerId key) {
+    return enrollers.get(key);
+  }
+
+  /** The enroller whose grant counts for a node; null if it has none, or if the node has an entry of its own. */
+  public @Nullable EnrollerEntry enrollerOf(PeerId node, @Nullable Issuer issuer) {
+    return issuer == null || !issuer.isNamed() || lists(node) ? null : enrollers.get(issuer.key());
   }
 
   /** Signs a policy. {@link PolicyEditor} keeps its content within the limits. */
@@ -179,9 +270,18 @@ public final class Policy {
     return version;
   }
 
-  /** 1 or 2. */
+  /** 1, 2 or 3. */
   public int format() {
-    return content.extension == null ? 1 : 2;
+    return content.format();
+  }
+
+  /** The first version of the wire extensions whose nodes know its format; 0 for format 1. */
+  public int extensionsMin() {
+    return format() == 1 ? 0 : format() == 2 ? FORMAT_2_EXTENSIONS : FORMAT_3_EXTENSIONS;
+  }
+
+  boolean knowsLevels() {
+    return format() > 2;
   }
 
   /** Where the members find the network. Empty in format 1. */
@@ -247,13 +347,24 @@ public final class Policy {
             ? notice.subject.equals(member.role())
             : notice.subject.equals(member.name()) || notice.subject.equals(node.toString()))
         && notice.publish.stream()
-            .noneMatch(one -> RightPattern.matches(one, topic, node, member.name()));
+            .noneMatch(one -> RightPattern.matches(one, topic, node, member.name(), knowsLevels()));
   }
 
   /** The member that an entry names. */
   public MemberStatus entry(@Nullable PeerId key) {
     PolicyEntry entry = entries.get(key);
     return entry == null ? MemberStatus.UNKNOWN : entry.member();
+  }
+
+  /** The state of an entry, or of the serial that an {@link EnrolledNode#serialKey} stands for. */
+  public MemberState stateOf(PeerId key) {
+    int serial = ByteBuffer.wrap(key.toBytes()).getInt(EnrolledNode.SERIAL_AT);
+    return enrollers().stream()
+        .filter(enroller ->
+            serial > 0 && EnrolledNode.serialKey(enroller.key(), serial).equals(key))
+        .map(enroller -> enroller.stateOf(serial))
+        .findFirst()
+        .orElseGet(() -> entry(key).state());
   }
 
   /** The patterns that a role may publish on. */
@@ -275,9 +386,9 @@ public final class Policy {
   /**
    * Who a node is.
    *
-   * @param issuer the key that has signed its verified certificate; null if it has none
+   * @param issuer what its verified certificate says; null if it has none
    */
-  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+  public MemberStatus member(PeerId node, @Nullable Issuer issuer) {
     PolicyEntry entry = entries.get(node);
     if (entry != null && !entry.isInvitation()) {
       return entry.member();
@@ -285,25 +396,67 @@ public final class Policy {
     if (issuer == null) {
       return MemberStatus.UNKNOWN;
     }
-    if (issuer.equals(network.root())) {
+    if (issuer.isNamed()) {
+      return enrolledMember(node, issuer);
+    }
+    if (issuer.key().equals(network.root())) {
       return OWNER; // before the entries: else a thief could list the root key, and block a
       // recovery
     }
-    entry = entries.get(issuer);
+    entry = entries.get(issuer.key());
     if (entry != null && entry.isInvitation()) {
-      return entry.member();
+      return isOfApplicants(entry) ? MemberStatus.UNKNOWN : entry.member();
     }
-    return issuer.equals(content.owner.key()) ? OWNER : MemberStatus.UNKNOWN;
+    return issuer.key().equals(content.owner.key()) ? OWNER : MemberStatus.UNKNOWN;
+  }
+
+  private MemberStatus enrolledMember(PeerId node, Issuer grant) {
+    EnrollerEntry enroller = enrollers.get(grant.key());
+    return enroller == null || !isWithinSeal(node, grant, enroller.seal())
+        ? MemberStatus.UNKNOWN
+        : enroller.member(grant);
+  }
+
+  private boolean isWithinSeal(PeerId node, Issuer grant, Manifest.@Nullable Name seal) {
+    if (seal == null) {
+      return true;
+    }
+    Manifest listed = seals.get(seal);
+    return listed == null
+        ? seal.count() > 0 && node.equals(holder)
+        : listed.has(MemberCertificate.digest(network, grant, node));
+  }
+
+  /** Whether an entry is the invitation of a factory image. */
+  public boolean isOfApplicants(PolicyEntry entry) {
+    return format() > 2 && entry.member().role().equals(APPLICANT_ROLE);
+  }
+
+  /** Whether a node may apply to an enroller. It is no member. */
+  public boolean isApplicant(PeerId node, @Nullable Issuer issuer) {
+    PolicyEntry entry =
+        issuer == null || issuer.isNamed() || lists(node) ? null : entries.get(issuer.key());
+    return entry != null
+        && entry.isInvitation()
+        && entry.member().isActive()
+        && isOfApplicants(entry);
   }
 
   /** Whether a member's role has a right, whatever the member's state. */
   boolean grants(PeerId node, MemberStatus member, Right right, String topic) {
+    String enroller = right == Right.PUBLISH ? null : EnrollerEntry.nameIn(topic);
+    if (enroller != null) {
+      // Any member may be the gateway of an applicant.
+      return enrollers().stream()
+          .anyMatch(one -> one.name().equals(enroller)
+              && (right == Right.REQUEST || one.hostRole().equals(member.role())));
+    }
     return right.isGranted(
         role(member),
         topic,
         pattern -> content.extension == null
             ? RightPattern.matches(pattern, topic)
-            : RightPattern.matches(pattern, topic, node, member.name()));
+            : RightPattern.matches(pattern, topic, node, member.name(), knowsLevels()));
   }
 
   /** The rights of a role that a later policy no longer grants it, such as {@code publish 'orders/*'}. */
@@ -333,7 +486,7 @@ public final class Policy {
   }
 
   /** Whether such batches are valid without a manifest. Those of a suspended member are. */
-  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+  public boolean permits(PeerId author, @Nullable Issuer issuer, String topic) {
     MemberStatus member = member(author, issuer);
     return (member.isActive() || member.state() == MemberState.SUSPENDED)
         && grants(author, member, Right.PUBLISH, topic);
@@ -351,7 +504,10 @@ public final class Policy {
         || content.entries.stream()
             .anyMatch(entry -> !entry.isInvitation() && !before.lists(entry.key()))
         || before.content.entries.stream()
-            .anyMatch(old -> !old.isRemoved() && !keepsRights(old, before));
+            .anyMatch(old -> !old.isRemoved() && !keepsRights(old, before))
+        || before.enrollers().stream()
+            .anyMatch(old -> !old.isKeptBy(enrollers.get(old.key()))
+                || !publishes(old.role()).containsAll(before.publishes(old.role())));
   }
 
   private boolean keepsRights(PolicyEntry old, Policy before) {
@@ -362,7 +518,7 @@ public final class Policy {
         && entry.isInvitation() == old.isInvitation()
         && role(entry.member()).publish().containsAll(patterns)
         && (patterns.stream().noneMatch(RightPattern::hasTemplate)
-            || (format() == before.format()
+            || ((format() == 1) == (before.format() == 1)
                 && entry.member().name().equals(old.member().name())));
   }
 }

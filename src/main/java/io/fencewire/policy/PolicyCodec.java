@@ -17,10 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The bytes of a policy, without its signature. docs/internals/protocol.md has the format. */
 final class PolicyCodec {
-  static final int FORMAT_MAX = 2;
+  static final int FORMAT_MAX = 3;
   static final int SIGNATURE_SIZE = 64;
   static final int ROLES_MAX = 64;
   static final int PATTERNS_MAX = 64;
@@ -48,7 +49,7 @@ final class PolicyCodec {
     OwnerCertificate owner = content.owner();
     Policy.Extension extension = content.extension();
     ByteWriter out = new ByteWriter(1_024)
-        .u8(extension == null ? 1 : 2)
+        .u8(content.format())
         .u32(owner.epoch())
         .bytes(owner.key().toBytes())
         .bytes(owner.signature())
@@ -83,11 +84,14 @@ final class PolicyCodec {
         TopicMessage.encode(notice.subject(), out.u8(notice.isRole() ? 1 : 0));
         encode(notice.publish(), out);
       }
+      if (extension.delegation() != null) {
+        extension.delegation().encode(roles, content.manifests(), out);
+      }
     }
     return out.toArray();
   }
 
-  private static void encode(List<String> patterns, ByteWriter out) {
+  static void encode(List<String> patterns, ByteWriter out) {
     out.u8(patterns.size());
     patterns.forEach(pattern -> TopicMessage.encode(pattern, out));
   }
@@ -97,7 +101,7 @@ final class PolicyCodec {
     int format = in.u8("format");
     require(
         format >= 1 && format <= FORMAT_MAX,
-        "has format " + format + "; this version reads formats 1 and 2");
+        "has format " + format + "; this version reads formats 1 to " + FORMAT_MAX);
     return format;
   }
 
@@ -111,13 +115,18 @@ final class PolicyCodec {
       throws WireException {
     long number = in.u32("version");
     List<RoleRights> roles = roles(in);
+    List<PolicyEntry> entries = entries(in, roles);
+    List<Manifest.Name> manifests = manifests(in);
+    Policy.Extension extension = format == 1 ? null : extension(in, roles);
     Policy.Content content = new Policy.Content(
         owner,
         number,
         roles,
-        entries(in, roles),
-        manifests(in),
-        format == 1 ? null : extension(in, roles));
+        entries,
+        manifests,
+        extension != null && format == 3
+            ? extension.withDelegation(Delegation.decode(roles, manifests, in))
+            : extension);
     require(in.remaining() == 0, "has trailing bytes");
     return UrlRole.extract(content);
   }
@@ -144,7 +153,8 @@ final class PolicyCodec {
         List.copyOf(ancestors),
         in.flag("notice")
             ? new Policy.Notice(in.flag("role"), name(in), List.copyOf(patterns(in)))
-            : null);
+            : null,
+        null);
   }
 
   private static List<RoleRights> roles(ByteReader in) throws WireException {
@@ -158,7 +168,7 @@ final class PolicyCodec {
     return List.copyOf(roles.values());
   }
 
-  private static List<String> patterns(ByteReader in) throws WireException {
+  static List<String> patterns(ByteReader in) throws WireException {
     List<String> patterns = new ArrayList<>();
     for (int left = count(in.u8("patterns"), PATTERNS_MAX, "patterns of one right");
         left > 0;
@@ -217,6 +227,13 @@ final class PolicyCodec {
   static boolean isName(String name) {
     return NAME.matcher(name).matches()
         && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
+  }
+
+  /** The same for a member in format 3, whose name may have levels. */
+  static boolean hasLevels(String name) {
+    return name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX
+        && EnrollerEntry.levels(name) <= EnrollerEntry.DEPTH_MAX
+        && Stream.of(name.split("/", -1)).allMatch(PolicyCodec::isName);
   }
 
   private static int count(long count, int max, String what) throws WireException {

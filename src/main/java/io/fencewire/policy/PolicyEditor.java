@@ -8,7 +8,9 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PolicyMessage;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +50,7 @@ public final class PolicyEditor {
   /** Additions stop here. The rest of a policy is left for manifests and removals. */
   static final int ADDED_BYTES_MAX = 112 * 1024;
 
-  private static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
+  static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
   private static final String IDENTITY = "[0-9a-fA-F]{64}";
   private static final long NUMBER_MAX = 0xffffffffL;
 
@@ -60,6 +62,7 @@ public final class PolicyEditor {
   private final List<Manifest.Name> manifests;
   private Policy.@Nullable Extension extension;
   private List<Bytes> ancestors = List.of();
+  private final Map<Manifest.Name, Manifest> seals = new HashMap<>();
   private Policy.@Nullable Notice notice;
   private boolean hasAdded;
 
@@ -96,6 +99,7 @@ public final class PolicyEditor {
         policy.content().owner(),
         policy.version().number() + 1,
         policy.content());
+    draft.seals.putAll(policy.seals());
     draft.ancestors = Stream.concat(
             Stream.of(policy.version().shortHash()), ancestorsOf(policy).stream())
         .limit(ANCESTORS_MAX)
@@ -114,11 +118,13 @@ public final class PolicyEditor {
     if (lastEpoch >= NUMBER_MAX) {
       throw new IllegalStateException("the network has its last epoch; create a new network");
     }
-    return new PolicyEditor(
+    PolicyEditor draft = new PolicyEditor(
         policy.network(),
         OwnerCertificate.issue(policy.network(), root, lastEpoch + 1, ownerKey),
         1,
         policy.content());
+    draft.seals.putAll(policy.seals());
+    return draft;
   }
 
   /** A name as it is stored: in NFC, and without spaces around it. */
@@ -132,14 +138,26 @@ public final class PolicyEditor {
     return name;
   }
 
+  /** The same for a member, whose name may have levels in format 3. */
+  public static String memberName(String typed) {
+    String name = normal(typed);
+    if (name.contains("/") && !PolicyCodec.hasLevels(name)) {
+      throw new IllegalArgumentException(
+          "the member name " + shown(typed) + " is wrong: expected at most "
+              + EnrollerEntry.DEPTH_MAX + " levels and " + PolicyCodec.NAME_BYTES_MAX
+              + " bytes. Each level has letters, digits and . _ @ -, and starts with a letter or a digit");
+    }
+    return name.contains("/") ? name : name("the member name", typed);
+  }
+
   /** An argument in the wrong place may be a secret. */
-  private static String shown(String typed) {
+  static String shown(String typed) {
     return Invitation.mayBeIn(typed)
         ? "(not shown: it looks like an invitation or a key)"
         : InvisibleCharacters.quoted(typed);
   }
 
-  private static String normal(String typed) {
+  static String normal(String typed) {
     return Normalizer.normalize(typed.strip(), Normalizer.Form.NFC);
   }
 
@@ -157,7 +175,7 @@ public final class PolicyEditor {
         }
         reads.put(role.name(), Policy.EVERYTHING);
       }
-      extension = new Policy.Extension(Map.copyOf(reads), List.of(), false, ancestors, notice)
+      extension = new Policy.Extension(Map.copyOf(reads), List.of(), false, ancestors, notice, null)
           .withBootstrap(bootstrap, Invitation.hasUrl(bootstrap));
     }
     return this;
@@ -184,6 +202,7 @@ public final class PolicyEditor {
   /** Replaces the patterns that a role may read. */
   public PolicyEditor setReads(String typedRole, List<String> typed) {
     String role = role(typedRole);
+    refuseApplicantRole(role, "set the rights to read");
     List<String> patterns =
         patterns(typed, extension("a right to read").reads().getOrDefault(role, List.of()));
     if (role.equals(RELAY_ROLE) && !patterns.contains("*")) {
@@ -218,11 +237,93 @@ public final class PolicyEditor {
     }
   }
 
+  // Format 3.
+
+  /** Changes from format 2 to format 3, which adds the role of applicants. */
+  public PolicyEditor delegate() {
+    Policy.Extension present = extension("policy format 3");
+    if (present.delegation() != null) {
+      return this;
+    }
+    if (roles.containsKey(Policy.APPLICANT_ROLE)) {
+      throw new IllegalStateException("the role name '" + Policy.APPLICANT_ROLE
+          + "' is built into policy format 3. Assign its members another role, and remove it");
+    }
+    for (RoleRights role : roles.values()) {
+      if (Stream.concat(
+              Stream.of(Right.values()).flatMap(right -> right.patterns(role).stream()),
+              present.reads().getOrDefault(role.name(), List.of()).stream())
+          .anyMatch(RightPattern::hasLevels)) {
+        throw new IllegalStateException(
+            "role '" + role.name()
+                + "' has a pattern such as {name:1}, which would become a template. Take it out, upgrade, and set it again");
+      }
+    }
+    setRole(new RoleRights(Policy.APPLICANT_ROLE, List.of(), List.of(), List.of()))
+        .setReads(Policy.APPLICANT_ROLE, List.of());
+    extension = extension("policy format 3").withDelegation(Delegation.EMPTY);
+    hasAdded = false; // a policy that is full of members can be upgraded
+    return this;
+  }
+
+  private boolean isDelegating() {
+    return extension != null && extension.delegation() != null;
+  }
+
+  private Delegation delegation(String what) {
+    if (extension == null || extension.delegation() == null) {
+      throw new IllegalStateException(
+          what + " needs policy format 3; upgrade the network to that format first");
+    }
+    return extension.delegation();
+  }
+
+  /** The draft of its enrollers. */
+  public EnrollerEditor enrollers() {
+    Delegation present = delegation("an enroller");
+    return new EnrollerEditor(this, present.enrollers());
+  }
+
+  void setEnrollers(List<EnrollerEntry> enrollers, @Nullable Manifest seal) {
+    extension = extension("an enroller")
+        .withDelegation(
+            new Delegation(List.copyOf(enrollers), delegation("an enroller").manifestTopics()));
+    if (seal != null) {
+      seals.put(seal.name(), seal);
+    }
+  }
+
+  /** Whether an entry or the owner has this key. */
+  boolean hasKey(PeerId key) {
+    return entries.containsKey(key) || key.equals(owner.key()) || key.equals(network.root());
+  }
+
+  /** In format 3, tells edge nodes on which topics a manifest has batches. */
+  public PolicyEditor setManifestTopics(Manifest.Name manifest, TopicFilter topics) {
+    List<String> prefixes = Delegation.summarize(topics);
+    if (isDelegating() && !prefixes.isEmpty()) {
+      Delegation present = delegation("a manifest's topics");
+      Map<Bytes, List<String>> all = new HashMap<>(present.manifestTopics());
+      all.put(manifest.hash(), prefixes);
+      extension = extension("a manifest's topics")
+          .withDelegation(new Delegation(present.enrollers(), Map.copyOf(all)));
+    }
+    return this;
+  }
+
+  private void refuseApplicantRole(String role, String action) {
+    if (isDelegating() && role.equals(Policy.APPLICANT_ROLE)) {
+      throw new IllegalArgumentException("can't " + action + ": the role '" + role
+          + "' is built in, has no rights, and is only for invitations");
+    }
+  }
+
   // Roles.
 
   /** Adds a role that reads everything, or replaces a role's other rights. */
   public PolicyEditor setRole(RoleRights role) {
     String name = unreserved("the role name", role.name());
+    refuseApplicantRole(name, "set the rights");
     if (!roles.containsKey(name) && roles.size() == PolicyCodec.ROLES_MAX) {
       throw new IllegalStateException("can't add role '" + name + "': the limit of "
           + PolicyCodec.ROLES_MAX + " roles is reached");
@@ -253,6 +354,9 @@ public final class PolicyEditor {
       RightPattern.check(pattern);
       if (extension != null && !old.contains(pattern)) {
         RightPattern.checkTemplates(pattern);
+        if (RightPattern.hasLevels(pattern)) {
+          delegation("a template with levels");
+        }
       }
     }
     return patterns;
@@ -261,6 +365,14 @@ public final class PolicyEditor {
   /** Removes a role that no entry has. */
   public PolicyEditor removeRole(String typed) {
     String name = role(typed);
+    refuseApplicantRole(name, "remove the role");
+    for (EnrollerEntry enroller :
+        isDelegating() ? delegation("an enroller").enrollers() : List.<EnrollerEntry>of()) {
+      if (enroller.role().equals(name) || enroller.hostRole().equals(name)) {
+        throw new IllegalStateException(
+            "can't remove role '" + name + "': enroller '" + enroller.name() + "' names it");
+      }
+    }
     for (PolicyEntry entry : entries.values()) {
       if (entry.member().role().equals(name)) {
         throw new IllegalStateException(
@@ -273,7 +385,7 @@ public final class PolicyEditor {
     return this;
   }
 
-  private String role(String typed) {
+  String role(String typed) {
     if (!roles.containsKey(normal(typed))) {
       throw new IllegalArgumentException(
           "there is no role " + shown(typed) + "; known are " + roles.keySet());
@@ -281,7 +393,7 @@ public final class PolicyEditor {
     return normal(typed);
   }
 
-  private static String unreserved(String what, String typed) {
+  static String unreserved(String what, String typed) {
     String name = name(what, typed);
     if (name.equals(Policy.OWNER.name()) || name.matches(IDENTITY)) {
       throw new IllegalArgumentException(what + " '" + name + "' is reserved");
@@ -293,7 +405,12 @@ public final class PolicyEditor {
 
   /** Adds the key of an invitation, or that of a node. A node may also join a member that is pinned. */
   public PolicyEditor add(PeerId key, boolean isInvitation, String typedName, String role) {
-    String name = unreserved("the member name", typedName);
+    String name = isDelegating() && typedName.contains("/")
+        ? memberName(typedName)
+        : unreserved("the member name", typedName);
+    if (!isInvitation) {
+      refuseApplicantRole(role(role), "add a node");
+    }
     checkName(name, isInvitation, role);
     PolicyEntry known = entries.get(key);
     if (known != null && (!known.isRemoved() || known.isInvitation())) {
@@ -351,7 +468,7 @@ public final class PolicyEditor {
    * @param member a name, or a node's identity
    * @param issuers the invitation key of each node, or null if it is not known
    */
-  public List<PeerId> select(String member, Function<PeerId, @Nullable PeerId> issuers) {
+  public List<PeerId> select(String member, Function<PeerId, @Nullable Issuer> issuers) {
     String name = normal(member);
     if (!name.matches(IDENTITY)) {
       List<PolicyEntry> found = named(name);
@@ -362,7 +479,14 @@ public final class PolicyEditor {
       return found.stream().map(PolicyEntry::key).toList();
     }
     PeerId node = PeerId.parse(name);
-    PolicyEntry invitation = entries.get(issuers.apply(node));
+    Issuer issuer = issuers.apply(node);
+    PolicyEntry invitation = entries.get(Issuer.keyOf(issuer));
+    MemberStatus enrolled = issuer != null && issuer.isNamed() && isDelegating()
+        ? enrollers().member(issuer)
+        : MemberStatus.UNKNOWN;
+    if (!enrolled.equals(MemberStatus.UNKNOWN)) {
+      entries.putIfAbsent(node, new PolicyEntry(node, false, enrolled));
+    }
     if (!entries.containsKey(node)) {
       if (invitation == null || !invitation.isInvitation()) {
         throw new IllegalArgumentException("no member that answered knows the node " + node
@@ -418,6 +542,7 @@ public final class PolicyEditor {
 
   /** Gives entries another role. */
   public PolicyEditor assign(List<PeerId> keys, String role) {
+    refuseApplicantRole(role(role), "assign the role");
     if (present(keys).isEmpty()) {
       throw removed(keys);
     }
@@ -464,7 +589,7 @@ public final class PolicyEditor {
     return this;
   }
 
-  /** Drops removed entries. A node stays while an invitation of its name could admit it again. */
+  /** Drops removed entries. A node stays while an invitation or a grant of its name could admit it again. */
   public PolicyEditor pruneEntries() {
     return pruneEntries(node -> false);
   }
@@ -476,7 +601,9 @@ public final class PolicyEditor {
         .values()
         .removeIf(entry -> entry.isRemoved()
             && !hasOtherInvitation.test(entry.key())
-            && (entry.isInvitation() || !open.contains(entry.member().name())));
+            && (entry.isInvitation()
+                || (!open.contains(entry.member().name())
+                    && !(isDelegating() && enrollers().covers(entry.member().name())))));
     return this;
   }
 
@@ -556,7 +683,24 @@ public final class PolicyEditor {
         extension == null
             ? null
             : new Policy.Extension(
-                extension.reads(), extension.bootstrap(), listsUrls(extension), named, notice));
+                extension.reads(),
+                extension.bootstrap(),
+                listsUrls(extension),
+                named,
+                notice,
+                drafted(extension.delegation())));
+  }
+
+  /** It has the topics of the present manifests only. */
+  private @Nullable Delegation drafted(@Nullable Delegation delegation) {
+    if (delegation == null) {
+      return null;
+    }
+    Map<Bytes, List<String>> topics = new HashMap<>(delegation.manifestTopics());
+    topics
+        .keySet()
+        .retainAll(manifests.stream().map(Manifest.Name::hash).collect(Collectors.toSet()));
+    return new Delegation(delegation.enrollers(), Map.copyOf(topics));
   }
 
   /** The URLs take the place of one role. A network that has none may use that place for a role. */
@@ -590,14 +734,25 @@ public final class PolicyEditor {
     if (extension != null) {
       RightPattern.checkNames(content(), extension.reads());
     }
+    if (isDelegating()) {
+      new EnrollerRules(
+              content(),
+              extension("an enroller").reads(),
+              delegation("an enroller").enrollers())
+          .check();
+    }
     int max = hasAdded
         ? ADDED_BYTES_MAX
         : PolicyMessage.BYTES_MAX - PolicyCodec.MANIFESTS_MAX * MANIFEST_BYTES;
+    if (isDelegating() && size() > max) { // then edge nodes fetch every manifest
+      extension = extension("an enroller")
+          .withDelegation(new Delegation(delegation("an enroller").enrollers(), Map.of()));
+    }
     if (size() > max) {
       throw new IllegalStateException(
           "the policy is full: it would have " + size() + " bytes, and the limit is " + max
               + "; prune removed members, or let nodes share an invitation");
     }
-    return Policy.sign(network, content(), ownerKey);
+    return Policy.sign(network, content(), ownerKey).withSeals(seals, null);
   }
 }

@@ -5,11 +5,13 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +33,25 @@ public final class PolicyState {
   private static final int OWNERS_MAX = 64;
 
   private final PrivateNetwork network;
-  private final MemberNode self;
-  private final @Nullable PeerId ownIssuer;
+
   private final PolicyVersion lowest;
   private final SignatureCheck check;
-  private final Map<PeerId, Bytes> grants = new BoundedMap<>(NODES_MAX, true);
+  private final BoundedMap<PeerId, Bytes> grants = new BoundedMap<>(NODES_MAX, true);
   private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
-  private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
-  private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(NODES_MAX, true);
-  private final Map<PeerId, PeerId> authors = new BoundedMap<>(NODES_MAX, true);
+  // A fleet must not displace the other nodes, among which are the replicas that a removal asks.
+  private final Map<PeerId, MemberNode> enrolledNodes = new BoundedMap<>(NODES_MAX);
+  private final Map<PeerId, Issuer> owners = new BoundedMap<>(OWNERS_MAX);
+  private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(2 * NODES_MAX, true);
+  private final BoundedMap<PeerId, Issuer> authors = new BoundedMap<>(NODES_MAX, true);
   private final HubDirectory hubs = new HubDirectory(this::current);
   private final List<Runnable> listeners = new ArrayList<>();
+  private final Set<Manifest.Name> wantedSeals = Collections.synchronizedSet(new HashSet<>());
+  private volatile MemberNode self;
+  private volatile @Nullable Issuer ownIssuer;
+  private volatile @Nullable MemberNode applicant;
+  // The policy of a node that has no grant yet. Only its handshakes use it.
+  private volatile Authorizer candidate = Authorizer.JOINING;
+  private volatile boolean isEdge;
   private volatile Authorizer current = Authorizer.JOINING;
   private volatile boolean isFrozen;
   private volatile Predicate<PolicyVersion> forkCheck = version -> false;
@@ -79,6 +89,69 @@ public final class PolicyState {
     return current;
   }
 
+  /** That by which a handshake judges its peer. Until a node has its grant, its other parts see no policy. */
+  public Authorizer forHandshake() {
+    return awaitsGrant() ? candidate : current;
+  }
+
+  /** What this node shows in its handshakes while it applies to an enroller; null otherwise. */
+  public @Nullable MemberNode applicant() {
+    return applicant;
+  }
+
+  /** Whether this node applies to an enroller, and has never had a grant. */
+  public boolean awaitsGrant() {
+    Issuer own = ownIssuer;
+    return applicant != null && (own == null || !own.isNamed());
+  }
+
+  /** This node applies with this certificate from now on. With null it shows its own again. */
+  public void setApplicant(@Nullable MemberCertificate certificate) {
+    applicant =
+        certificate == null ? null : new MemberNode(self.identity(), certificate, self.isReplica());
+  }
+
+  /** This node has stored a verified grant. */
+  public void enrolled(MemberCertificate certificate) {
+    change(before -> {
+      Authorizer known = forHandshake();
+      self = new MemberNode(self.identity(), certificate, self.isReplica());
+      ownIssuer = certificate.issuer();
+      applicant = null;
+      return with(
+          Objects.requireNonNull(known.policy()), before, known.manifests().values());
+    });
+  }
+
+  /** This node carries only the topics that it reads, so it needs only their manifests. */
+  public void setEdge() {
+    isEdge = true;
+    reconsider();
+  }
+
+  /** A peer can't be judged without this seal, or has asked for it. */
+  public void wantSeal(Manifest.Name seal) {
+    if (wantedSeals.add(seal)) {
+      reconsider();
+    }
+  }
+
+  private void reconsider() {
+    change(before -> before.policy() == null || before.policy().format() < 3
+        ? before
+        : with(before.policy(), before, List.of()));
+  }
+
+  /** Remembers the certificates and the names of so many authors, if that is more than {@link #NODES_MAX}. */
+  public void growTo(int authorsMax) {
+    synchronized (grants) {
+      grants.growTo(authorsMax);
+    }
+    synchronized (authors) {
+      authors.growTo(authorsMax);
+    }
+  }
+
   /** Who this node is. */
   public MemberStatus status() {
     return current.member(self.identity(), ownIssuer);
@@ -107,7 +180,7 @@ public final class PolicyState {
   /** Why a node may not handle a topic; null if it may, or if its certificate is not known. */
   public @Nullable String handlerDenial(PeerId node, String topic) {
     Authorizer authorizer = current;
-    PeerId issuer = issuerOf(node);
+    Issuer issuer = issuerOf(node);
     // A node may have joined again with another invitation.
     boolean isKnown = authorizer.member(node, issuer).isActive()
         || !authorizer.member(node, null).equals(MemberStatus.UNKNOWN);
@@ -130,7 +203,7 @@ public final class PolicyState {
    * @return its version
    */
   public PolicyVersion offer(Bytes encoded) throws WireException {
-    Policy known = current.policy();
+    Policy known = forHandshake().policy();
     if (known != null && known.bytes().equals(encoded)) {
       return known.version(); // most peers send it at about the same time
     }
@@ -141,12 +214,20 @@ public final class PolicyState {
 
   /** Adopts a verified policy if it is newer, together with manifests that it may name. */
   public void adopt(Policy policy, Collection<Manifest> manifests) {
-    change(before -> !isFrozen
-            && policy.version().isAfter(before.version())
-            && !lowest.isAfter(policy.version())
-            && follows(policy, before.policy())
-        ? with(policy, before, manifests)
-        : before);
+    change(before -> {
+      Authorizer known = forHandshake();
+      if (isFrozen
+          || !policy.version().isAfter(known.version())
+          || lowest.isAfter(policy.version())
+          || !follows(policy, known.policy())) {
+        return before;
+      }
+      if (awaitsGrant()) {
+        candidate = with(policy, known, manifests);
+        return before;
+      }
+      return with(policy, before, manifests);
+    });
   }
 
   private static boolean follows(Policy next, @Nullable Policy present) {
@@ -160,7 +241,7 @@ public final class PolicyState {
 
   /** Whether a peer's policy is known to be on another branch. Such a peer does not get ours. */
   public boolean isFork(PolicyVersion theirs) {
-    Policy policy = current.policy();
+    Policy policy = forHandshake().policy();
     return (policy != null && policy.isForkOf(theirs)) || forkCheck.test(theirs);
   }
 
@@ -176,7 +257,8 @@ public final class PolicyState {
 
   /** Whether a verified policy was refused although it is higher. */
   public boolean hasRefused(PolicyVersion offered) {
-    return !isFrozen && current.policy() != null && offered.isAfter(current.version());
+    Authorizer known = forHandshake();
+    return !isFrozen && known.policy() != null && offered.isAfter(known.version());
   }
 
   /** Takes no further policy. Tests play a member that ignores the owner with it. */
@@ -191,10 +273,30 @@ public final class PolicyState {
         : before);
   }
 
-  private static Authorizer with(Policy policy, Authorizer before, Collection<Manifest> added) {
+  private Authorizer with(Policy policy, Authorizer before, Collection<Manifest> added) {
     Map<Manifest.Name, Manifest> known = new HashMap<>(before.manifests());
     added.forEach(manifest -> known.put(manifest.name(), manifest));
-    return new Authorizer(policy, known, before);
+    Policy sealed = policy.withSeals(known, self.identity());
+    return new Authorizer(sealed, known, before, needs(sealed));
+  }
+
+  /** Which manifests and seals this node needs. An edge node gets no batch on a topic that it may not read. */
+  private Predicate<Manifest.Name> needs(Policy policy) {
+    MemberStatus member = policy.member(self.identity(), ownIssuer);
+    if (!isEdge || policy.format() < 3 || member.equals(Policy.OWNER)) {
+      return name -> true;
+    }
+    ReadScope scope =
+        ReadScope.of(policy.reads(member.role()), self.identity(), member.name(), true);
+    return name -> wantedSeals.contains(name)
+        || (policy.content().manifests().contains(name)
+            ? policy.delegation().topicsOf(name).stream()
+                .anyMatch(prefix -> prefix.isEmpty() || scope.reaches(prefix))
+            : policy.enrollers().stream()
+                .filter(enroller -> name.equals(enroller.seal()))
+                .flatMap(enroller -> policy.publishes(enroller.role()).stream()
+                    .map(pattern -> RightPattern.reach(pattern, enroller.prefix())))
+                .anyMatch(scope::reaches));
   }
 
   private void change(UnaryOperator<Authorizer> step) {
@@ -251,7 +353,7 @@ public final class PolicyState {
   public boolean isAuthentic(MemberNode node) {
     MemberNode known;
     synchronized (nodes) {
-      known = nodes.get(node.identity());
+      known = remembered(node.identity());
     }
     return node.equals(known)
         || node.equals(hubs.find(node.identity()))
@@ -267,24 +369,32 @@ public final class PolicyState {
 
   /** Remembers an admitted node. Those of the owner last for one command, and are kept apart. */
   public void met(MemberNode node) {
+    Issuer issuer = node.certificate().issuer();
+    boolean isEnrolled = issuer != null && issuer.isNamed();
     synchronized (grants) {
-      grants.computeIfPresent(
-          node.identity(), (same, old) -> old.equals(node.certificate().grant()) ? old : null);
+      Bytes shown = node.certificate().grant();
+      grants.compute(
+          node.identity(), (same, old) -> isEnrolled || shown.equals(old) ? shown : null);
     }
     synchronized (nodes) {
-      PeerId issuer = node.certificate().issuer();
       if (issuer != null && current.member(node.identity(), issuer).equals(Policy.OWNER)) {
         owners.put(node.identity(), issuer);
         return;
       }
-      MemberNode known = nodes.get(node.identity());
+      MemberNode known = remembered(node.identity());
       if (known != null && !Objects.equals(known.certificate().issuer(), issuer)) {
         addProfile(new NodeProfile(node.identity(), false, true, null));
       }
-      nodeChanges += node.equals(nodes.remove(node.identity())) ? 0 : 1;
-      nodes.put(node.identity(), node);
+      nodeChanges += node.equals(known) ? 0 : 1;
+      nodes.remove(node.identity());
+      enrolledNodes.remove(node.identity());
+      (isEnrolled ? enrolledNodes : nodes).put(node.identity(), node);
     }
     hubs.add(new KnownHub(node, null, true));
+  }
+
+  private @Nullable MemberNode remembered(PeerId node) {
+    return nodes.getOrDefault(node, enrolledNodes.get(node));
   }
 
   /** The hubs that this node has met, or that peers have reported. */
@@ -317,14 +427,14 @@ public final class PolicyState {
   /** Whether it remembers the handshake of a node. */
   public boolean hasMet(PeerId node) {
     synchronized (nodes) {
-      return nodes.containsKey(node) || owners.containsKey(node);
+      return remembered(node) != null || owners.containsKey(node);
     }
   }
 
   /** Whether a remembered node has said that it stores messages on disk. */
   public boolean isReplica(PeerId node) {
     synchronized (nodes) {
-      MemberNode known = nodes.get(node);
+      MemberNode known = remembered(node);
       return known != null && known.isReplica();
     }
   }
@@ -347,17 +457,18 @@ public final class PolicyState {
         .toList();
   }
 
-  /** The remembered nodes, the latest last. */
+  /** The remembered nodes: first the enrolled ones, and in each part the latest last. */
   public List<MemberNode> nodes() {
     synchronized (nodes) {
-      return List.copyOf(nodes.values());
+      return Stream.concat(enrolledNodes.values().stream(), nodes.values().stream())
+          .toList();
     }
   }
 
   /** Adds to what is known of a remembered node. */
   public void addProfile(NodeProfile news) {
     synchronized (nodes) {
-      if (nodes.containsKey(news.identity())) {
+      if (remembered(news.identity()) != null) {
         NodeProfile known = profiles.get(news.identity());
         nodeChanges +=
             profiles.merge(news.identity(), news, NodeProfile::plus).equals(known) ? 0 : 1;
@@ -380,18 +491,23 @@ public final class PolicyState {
   }
 
   /** The invitation key that a node has last shown in a handshake or a batch, or that of a reported hub; null if there is none. */
-  public @Nullable PeerId issuerOf(PeerId node) {
+  public @Nullable Issuer issuerOf(PeerId node) {
     if (node.equals(self.identity())) {
       return ownIssuer;
     }
+    Bytes grant;
     synchronized (grants) {
-      Bytes grant = grants.get(node);
-      if (grant != null) {
-        return MemberCertificate.issuerOf(grant);
-      }
+      grant = grants.get(node);
     }
+    Issuer ofBatch = grant == null ? null : MemberCertificate.issuerOf(grant);
     synchronized (nodes) {
-      MemberNode known = nodes.get(node);
+      // An old batch may carry a grant that a later one has replaced.
+      if (ofBatch != null
+          && (remembered(node) == null
+              || !current.member(node, ofBatch).equals(MemberStatus.UNKNOWN))) {
+        return ofBatch;
+      }
+      MemberNode known = remembered(node);
       if (known != null || owners.containsKey(node)) {
         return known == null ? owners.get(node) : known.certificate().issuer();
       }
@@ -404,7 +520,7 @@ public final class PolicyState {
    * Remembers the invitation key of a message's author, as the disk or a group's hub has named it. Its certificate was not
    * verified in this run, so the key gives the author a name, and never a right.
    */
-  public void addAuthor(PeerId author, @Nullable PeerId issuer) {
+  public void addAuthor(PeerId author, @Nullable Issuer issuer) {
     if (issuer != null) {
       synchronized (authors) {
         authors.put(author, issuer);
@@ -413,8 +529,8 @@ public final class PolicyState {
   }
 
   /** The invitation key that gives a node its name: that of {@link #issuerOf}, or else that of {@link #addAuthor}. */
-  public @Nullable PeerId namingIssuerOf(PeerId node) {
-    PeerId verified = issuerOf(node);
+  public @Nullable Issuer namingIssuerOf(PeerId node) {
+    Issuer verified = issuerOf(node);
     synchronized (authors) {
       return verified != null ? verified : authors.get(node);
     }

@@ -5,6 +5,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -26,10 +27,12 @@ public final class PurgeMark {
   public static boolean isPurged(PolicyState state, PeerId author) {
     Authorizer current = state.current();
     Policy policy = current.policy();
-    PeerId key = policy == null || policy.lists(author) ? author : state.namingIssuerOf(author);
-    return policy != null
-        && key != null
-        && policy.entry(key).state() == MemberState.REMOVED
+    Issuer issuer = state.namingIssuerOf(author);
+    PeerId key = policy == null || policy.lists(author) || policy.enrollerOf(author, issuer) != null
+        ? author
+        : Issuer.keyOf(issuer);
+    return key != null
+        && current.member(author, issuer).state() == MemberState.REMOVED
         && current.manifests().values().stream().anyMatch(one -> one.has(of(key).toArray()));
   }
 }

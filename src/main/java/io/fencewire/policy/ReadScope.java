@@ -28,15 +28,15 @@ public record ReadScope(@Nullable PeerId author, TopicFilter topics) {
   /** That of a node which is not known to be an active member. */
   public static final ReadScope NONE = new ReadScope(null, TopicFilter.NONE);
 
-  static ReadScope of(List<String> patterns, PeerId node, String name) {
+  static ReadScope of(List<String> patterns, PeerId node, String name, boolean knowsLevels) {
     if (patterns.contains("*")) {
       return ALL;
     }
     List<String> topics = new ArrayList<>();
     List<String> prefixes = new ArrayList<>();
     for (String pattern : patterns) {
-      String text = RightPattern.expand(pattern, node, name);
-      if (text.getBytes(StandardCharsets.UTF_8).length <= TopicMessage.TOPIC_MAX) {
+      String text = RightPattern.expand(pattern, node, name, knowsLevels);
+      if (text != null && text.getBytes(StandardCharsets.UTF_8).length <= TopicMessage.TOPIC_MAX) {
         (RightPattern.isPrefix(pattern) ? prefixes : topics).add(text);
       }
     }
@@ -61,6 +61,13 @@ public record ReadScope(@Nullable PeerId author, TopicFilter topics) {
   public boolean overlaps(TopicSelector selector) {
     TopicFilter both = cut(selector.filter());
     return !both.prefixes().isEmpty() || both.topics().stream().anyMatch(selector::matches);
+  }
+
+  /** Whether it may read any topic with this prefix. */
+  boolean reaches(String prefix) {
+    return topics.matches(prefix)
+        || Stream.concat(topics.topics().stream(), topics.prefixes().stream())
+            .anyMatch(one -> one.startsWith(prefix));
   }
 
   /** Whether it allows all that the other does. */

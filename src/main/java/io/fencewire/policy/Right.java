@@ -16,6 +16,9 @@ public enum Right {
   /** To send requests, and open streams. */
   REQUEST;
 
+  /** The topic on which manifests are fetched. */
+  static final String MEMBERS = TopicMessage.OF_KEEPERS + "members";
+
   /** The only internal topic with messages: route lookups. */
   private static final String LOOKUPS = TopicMessage.OF_NODES + "cards";
 

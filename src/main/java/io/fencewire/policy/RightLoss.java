@@ -3,7 +3,9 @@ package io.fencewire.policy;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,10 +31,31 @@ public final class RightLoss {
   public RightLoss(
       Policy before,
       Policy after,
-      Function<PeerId, @Nullable PeerId> issuers,
+      Function<PeerId, @Nullable Issuer> issuers,
       Predicate<PeerId> hasRejoined) {
+    this(before, after, issuers, hasRejoined, List.of());
+  }
+
+  /** The same, for a change that is known to concern these enrolled nodes. */
+  public RightLoss(
+      Policy before,
+      Policy after,
+      Function<PeerId, @Nullable Issuer> issuers,
+      Predicate<PeerId> hasRejoined,
+      Collection<EnrolledNode> enrolled) {
     this.before = before;
     this.after = after;
+    enrolled.forEach(node -> patterns.addAll(lostBy(node.identity(), node.grant())));
+    for (EnrollerEntry old : before.enrollers()) {
+      List<String> had = before.publishes(old.role());
+      (concernsOnly(enrolled, old, after.enroller(old.key()))
+              ? minus(had, after.publishes(old.role()))
+              : had)
+          .forEach(pattern -> patterns.add(
+              RightPattern.hasName(pattern)
+                  ? RightPattern.reach(pattern, old.prefix()) + "*"
+                  : pattern));
+    }
     Stream.of(before, after)
         .flatMap(policy -> policy.content().entries().stream())
         .distinct()
@@ -50,7 +73,26 @@ public final class RightLoss {
         });
   }
 
-  private List<String> lostBy(PeerId node, @Nullable PeerId issuer) {
+  /** Whether an enroller's other grants stay as they were. */
+  static boolean concernsOnly(
+      Collection<EnrolledNode> nodes, EnrollerEntry old, @Nullable EnrollerEntry next) {
+    List<Issuer> grants = nodes.stream()
+        .map(EnrolledNode::grant)
+        .filter(grant -> grant.key().equals(old.key()))
+        .toList();
+    return old.with(grants, MemberState.REMOVED).isKeptBy(next);
+  }
+
+  /** Whether the only authors that lose a right are these enrolled nodes, and nodes with entries of their own. */
+  public static boolean sparesOthers(Policy before, Policy after, Collection<EnrolledNode> nodes) {
+    return before.content().roles().equals(after.content().roles())
+        && before.content().entries().stream()
+            .allMatch(one -> !one.isInvitation() || one.member().equals(after.entry(one.key())))
+        && before.enrollers().stream()
+            .allMatch(old -> concernsOnly(nodes, old, after.enroller(old.key())));
+  }
+
+  private List<String> lostBy(PeerId node, @Nullable Issuer issuer) {
     return minus(
         rights(before, before.member(node, issuer), node.toString()),
         rights(after, after.member(node, issuer), node.toString()));
@@ -60,8 +102,11 @@ public final class RightLoss {
     return member.state() == MemberState.REMOVED
         ? List.of()
         : policy.publishes(member.role()).stream()
-            .map(one ->
-                policy.format() == 1 ? one : one.replace(ID, id).replace("{name}", member.name()))
+            .flatMap(one -> policy.format() == 1
+                ? Stream.of(one)
+                : Stream.ofNullable(
+                        RightPattern.expand(one, id, member.name(), policy.knowsLevels()))
+                    .map(text -> RightPattern.isPrefix(one) ? text + "*" : text))
             .toList();
   }
 
@@ -76,7 +121,7 @@ public final class RightLoss {
   }
 
   /** Whether this node loses a right. */
-  public boolean affects(PeerId node, @Nullable PeerId issuer) {
+  public boolean affects(PeerId node, @Nullable Issuer issuer) {
     return !lostBy(node, issuer).isEmpty();
   }
 

@@ -12,14 +12,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The patterns of a right: a topic, or a prefix and {@code *}. In policy format 2, {@code {id}} stands for a node's
- * identity, and {@code {name}} for its member name.
+ * identity, and {@code {name}} for its member name. In format 3, {@code {name:2}} stands for the first two levels of that name.
  */
 public final class RightPattern {
   private static final String ID = "{id}";
   private static final String NAME = "{name}";
+  private static final String LEVELS_START = "{name:";
+  private static final Pattern LEVELS =
+      Pattern.compile("\\{name:([1-" + EnrollerEntry.DEPTH_MAX + "])}");
   private static final Pattern BRACES = Pattern.compile("\\$?\\{+[^{}/]*}*|}|\\$(id|name)\\b");
 
   private RightPattern() {}
@@ -39,26 +43,76 @@ public final class RightPattern {
   /** The prefix pattern that covers a template for all nodes, such as {@code cmd/*} for {@code cmd/{id}}. Any other pattern stays. */
   public static String forAllNodes(String pattern) {
     return pattern.replaceFirst(
-        "(?s)(" + Pattern.quote(ID) + "|" + Pattern.quote(NAME) + ").*", "*");
+        "(?s)(" + Pattern.quote(ID) + "|" + Pattern.quote(NAME) + "|" + LEVELS + ").*", "*");
   }
 
   /** The topic pattern that matches a template for all nodes and no more, such as <code>cams/&#42;/photos</code> for <code>cams/{name}/photos</code>. */
   public static String toTopicPattern(String pattern) {
-    return pattern.replace(ID, "*").replace(NAME, "*");
+    return LEVELS.matcher(pattern).replaceAll("*").replace(ID, "*").replace(NAME, "*");
   }
 
   static boolean hasTemplate(String pattern) {
-    return pattern.contains(ID) || pattern.contains(NAME);
+    return pattern.contains(ID) || hasName(pattern);
+  }
+
+  static boolean hasName(String pattern) {
+    return pattern.contains(NAME) || hasLevels(pattern);
+  }
+
+  /** Whether a pattern has a template of format 3. */
+  static boolean hasLevels(String pattern) {
+    return pattern.contains(LEVELS_START) && LEVELS.matcher(pattern).find();
   }
 
   static boolean isPrefix(String pattern) {
     return pattern.endsWith("*");
   }
 
-  /** The topic or the prefix of a pattern of format 2, for one node. */
-  static String expand(String pattern, PeerId node, String name) {
+  /**
+   * The topic or the prefix of a pattern with templates, for one node; null if its name has too few levels.
+   *
+   * @param id the node's identity, which becomes a text only if the pattern needs that
+   * @param knowsLevels false in format 2, where a template with levels is text
+   */
+  static @Nullable String expand(String pattern, Object id, String name, boolean knowsLevels) {
     String text = isPrefix(pattern) ? pattern.substring(0, pattern.length() - 1) : pattern;
-    return (text.contains(ID) ? text.replace(ID, node.toString()) : text).replace(NAME, name);
+    if (knowsLevels && text.contains(LEVELS_START)) {
+      for (Matcher found = LEVELS.matcher(text); found.find(); ) {
+        String start = firstLevels(name, Integer.parseInt(found.group(1)));
+        if (start == null) {
+          return null;
+        }
+        text = text.replace(found.group(), start);
+      }
+    }
+    return (text.contains(ID) ? text.replace(ID, id.toString()) : text).replace(NAME, name);
+  }
+
+  private static @Nullable String firstLevels(String name, int count) {
+    int end = -1;
+    for (int level = 0; level < count; level++) {
+      if (end == name.length()) {
+        return null;
+      }
+      int slash = name.indexOf('/', end + 1);
+      end = slash < 0 ? name.length() : slash;
+    }
+    return name.substring(0, end);
+  }
+
+  /** What all topics of a pattern begin with, for any node whose name has this prefix. */
+  static String reach(String pattern, String prefix) {
+    String all = forAllNodes(pattern);
+    String stem = isPrefix(all) ? all.substring(0, all.length() - 1) : all;
+    Matcher levels = LEVELS.matcher(pattern).region(stem.length(), pattern.length());
+    if (levels.lookingAt() && Integer.parseInt(levels.group(1)) < EnrollerEntry.levels(prefix)) {
+      return reach(
+          stem
+              + firstLevels(prefix, Integer.parseInt(levels.group(1)))
+              + pattern.substring(levels.end()),
+          prefix);
+    }
+    return pattern.startsWith(NAME, stem.length()) || levels.lookingAt() ? stem + prefix : stem;
   }
 
   /** In format 1, where braces are text. */
@@ -68,13 +122,14 @@ public final class RightPattern {
         : topic.equals(pattern);
   }
 
-  /** In format 2. */
-  static boolean matches(String pattern, String topic, PeerId node, String name) {
+  /** From format 2 on. */
+  static boolean matches(
+      String pattern, String topic, PeerId node, String name, boolean knowsLevels) {
     if (!hasTemplate(pattern)) {
       return matches(pattern, topic);
     }
-    String text = expand(pattern, node, name);
-    return isPrefix(pattern) ? topic.startsWith(text) : topic.equals(text);
+    String text = expand(pattern, node, name, knowsLevels);
+    return text != null && (isPrefix(pattern) ? topic.startsWith(text) : topic.equals(text));
   }
 
   /** Refuses what no format has. */
@@ -94,8 +149,14 @@ public final class RightPattern {
       throw wrong(pattern, "it starts or ends with a space");
     }
     for (Matcher found = BRACES.matcher(pattern); found.find(); ) {
-      if (!found.group().equals(ID) && !found.group().equals(NAME)) {
-        throw wrong(pattern, "the templates are " + ID + " and " + NAME);
+      if (!found.group().equals(ID)
+          && !found.group().equals(NAME)
+          && !LEVELS.matcher(found.group()).matches()) {
+        throw wrong(
+            pattern,
+            "the templates are " + ID + " and " + NAME
+                + ", and in policy format 3 also {name:1} to {name:" + EnrollerEntry.DEPTH_MAX
+                + "}");
       }
       if (found.end() < pattern.length() && pattern.charAt(found.end()) != '/') {
         throw wrong(
@@ -128,9 +189,11 @@ public final class RightPattern {
     for (PolicyEntry entry : content.entries()) {
       List<String> own = patterns.getOrDefault(entry.member().role(), List.of());
       for (String pattern : own) {
-        if (!entry.isRemoved() && isPrefix(pattern) && pattern.contains(NAME)) {
-          String name = entry.member().name();
-          String prefix = pattern.substring(0, pattern.length() - 1).replace(NAME, name);
+        String name = entry.member().name();
+        String prefix = !entry.isRemoved() && isPrefix(pattern) && hasName(pattern)
+            ? expand(pattern, ID, name, true)
+            : null;
+        if (prefix != null) {
           Stream.concat(own.stream(), Stream.ofNullable(templates.ceiling(prefix)))
               .filter(other -> other.startsWith(prefix))
               .findFirst()

@@ -104,10 +104,26 @@ final class AdmissionControl {
       // A queued one has cost no CPU time yet.
       boolean isSpared = hasQueue
           ? !one.socket().isQueued()
-          : one.isProven() && !one.membership().owesPolicy();
+          : one.isProven()
+              && !one.membership().owesPolicy()
+              && !one.membership().isEnrolling();
       inFlight.put(one.slot(isSpared, 0), one);
     }
     return inFlight.get(PeerEvictionPolicy.forHandshake(inFlight.keySet()));
+  }
+
+  /** The applicant to close if one more waits; null while they have less than a quarter of the handshakes. A newcomer displaces only one of a larger subnet. */
+  @Nullable
+  ServerConnection surplusApplicant(ServerConnection newcomer) {
+    Map<PeerEvictionPolicy.Slot, ServerConnection> waiting = new HashMap<>();
+    table.listPending().stream()
+        .filter(one -> one.membership().isEnrolling())
+        .forEach(one -> waiting.put(one.slot(true, 0), one));
+    if (waiting.size() < Math.max(1, options.admission().pendingMax() / 4)) {
+      return null;
+    }
+    waiting.put(newcomer.slot(false, 0), newcomer);
+    return waiting.get(PeerEvictionPolicy.forHandshake(waiting.keySet()));
   }
 
   /** Why this peer is refused; null if there is a free slot, or another peer can be evicted. */

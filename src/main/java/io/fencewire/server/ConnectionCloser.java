@@ -225,7 +225,9 @@ final class ConnectionCloser {
     if (connection.hasToken()) {
       port.ended(connection, wasLive, ending);
     } else if (connection.isProven()) {
-      port.abandoned(connection.handshake().proven(), ending);
+      if (!connection.membership().isEnrolling()) {
+        port.abandoned(connection.handshake().proven(), ending);
+      }
     } else if (!connection.wasDialled() && !isProbe) {
       port.turnedAway(connection, ending);
     }

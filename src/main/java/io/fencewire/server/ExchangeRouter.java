@@ -12,12 +12,12 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.Outcome;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.RequestDeadlineFormat;
@@ -103,8 +103,7 @@ final class ExchangeRouter {
     if (ask.topic().equals(DirectMessage.ISSUER_TOPIC)
         && connection != null
         && connection.is(ConnectionState.LIVE)) {
-      PeerId issuer = connection.membership().issuer();
-      asker.accept(new Answer(null, issuer == null ? Bytes.EMPTY : Bytes.wrap(issuer.toBytes())));
+      asker.accept(new Answer(null, Issuer.toBytes(connection.membership().issuer())));
       return;
     }
     if (ask.topic().equals(DirectMessage.EXTENSIONS_TOPIC)

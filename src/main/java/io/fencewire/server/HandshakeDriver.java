@@ -9,7 +9,10 @@ import io.fencewire.protocol.handshake.Handshake;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.handshake.HandshakeException;
 import io.fencewire.protocol.handshake.HandshakeSettings;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.EnrolmentMessage;
 import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -31,6 +34,7 @@ final class HandshakeDriver {
   private final ConnectionCloser closer;
   private final MessageSender sender;
   private final ServerPort port;
+  private final EnrolmentRelay enrolments;
 
   HandshakeDriver(
       HandshakeSettings settings,
@@ -54,6 +58,7 @@ final class HandshakeDriver {
     this.closer = closer;
     this.sender = sender;
     this.port = port;
+    this.enrolments = new EnrolmentRelay(admission, members, closer, sender, port);
   }
 
   /** Starts the handshake on an open socket, unless the connection is already closed. */
@@ -71,7 +76,7 @@ final class HandshakeDriver {
     connection.opened(now);
     connection.deadlines().set(TimeoutKind.HANDSHAKE, now + timeoutNanos(connection, now));
     connection.begin(members
-        .present(dialled && admission.hasEnoughPeers() ? modest : settings)
+        .present(connection, dialled && admission.hasEnoughPeers() ? modest : settings)
         .begin(dialled, random));
     write(connection, connection.handshake().opening());
   }
@@ -127,8 +132,14 @@ final class HandshakeDriver {
         }
         return false;
       }
-      if (taken.policy() != null) {
-        members.received(connection, taken.policy());
+      if (taken.aside() instanceof EnrolmentMessage step) {
+        if (connection.direction() == Direction.INBOUND || !closeIfNoMember(connection, now)) {
+          enrolments.received(connection, step, now);
+        }
+        return true;
+      }
+      if (taken.aside() instanceof PolicyMessage policy) {
+        members.received(connection, policy);
         connection.deadlines().set(TimeoutKind.HANDSHAKE, now + verdictNanos(connection, now));
       }
       if (taken.proof() != null
@@ -140,6 +151,11 @@ final class HandshakeDriver {
       fail(connection, e, now);
     }
     return true;
+  }
+
+  /** The enrolment service has replied; the connection may be closed by now. */
+  void enrolmentReplied(ServerConnection connection, Bytes body, long now) {
+    enrolments.replied(connection, body, now);
   }
 
   /** A computation has finished; the connection may be closed by now. */
@@ -207,9 +223,9 @@ final class HandshakeDriver {
   }
 
   private boolean closeIfNoMember(ServerConnection connection, long now) {
-    String refusal = members.refusal(connection);
+    String refusal = members.isApplicant(connection) ? null : members.refusal(connection);
     if (refusal != null) {
-      closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
+      closer.close(connection, members.refusalReason(connection), refusal, now);
     }
     return refusal != null;
   }
@@ -217,7 +233,11 @@ final class HandshakeDriver {
   private void decideIfComplete(ServerConnection connection, long now) {
     boolean awaitsPolicy =
         connection.direction() == Direction.INBOUND && connection.membership().owesPolicy();
-    if (connection.handshake().isComplete() && !awaitsPolicy && !closeIfNoMember(connection, now)) {
+    if (connection.handshake().isComplete() && !awaitsPolicy && members.isApplicant(connection)) {
+      enrolments.invite(connection, now);
+    } else if (connection.handshake().isComplete()
+        && !awaitsPolicy
+        && !closeIfNoMember(connection, now)) {
       connection.provenAt(now);
       connection.deadlines().clear(TimeoutKind.HANDSHAKE); // it may have to wait for an older one
       if (connection.direction() == Direction.INBOUND) {
@@ -249,7 +269,12 @@ final class HandshakeDriver {
 
   private void admit(ServerConnection connection, long now) {
     AuthenticatedPeer proven = connection.handshake().proven();
-    if (closeIfNoMember(connection, now) || !checkAdmission(proven.peer(), connection, now)) {
+    String refusal = members.refusal(connection);
+    if (refusal != null) {
+      closer.close(connection, members.refusalReason(connection), refusal, now);
+      return;
+    }
+    if (!checkAdmission(proven.peer(), connection, now)) {
       return;
     }
     closer.release(admission.released(proven.peer(), connection, now), now);

@@ -3,9 +3,10 @@ package io.fencewire.server;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.MemberStatus;
-import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
@@ -23,6 +24,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -49,7 +51,7 @@ final class MemberGate {
   /** What a connection's peer has shown. */
   static final class PeerMembership {
     private @Nullable MemberNode node;
-    private @Nullable PeerId issuer;
+    private @Nullable Issuer issuer;
     private PolicyVersion version = PolicyVersion.NONE;
     private boolean owesPolicy;
     private boolean hasSentPolicy;
@@ -58,10 +60,26 @@ final class MemberGate {
     private @Nullable MemberStatus status;
     private ReadScope scope = ReadScope.ALL;
     private ReadScope ownScope = ReadScope.ALL;
+    private EnrolmentRelay.Phase enrolment = EnrolmentRelay.Phase.NONE;
+    // Whether this node has shown an applicant's certificate.
+    private boolean isApplying;
 
-    /** The key that has signed its certificate; null if it has none. */
+    EnrolmentRelay.Phase enrolment() {
+      return enrolment;
+    }
+
+    void enrolment(EnrolmentRelay.Phase next) {
+      enrolment = next;
+    }
+
+    /** Whether the connection serves an enrolment, and so will never be admitted. */
+    boolean isEnrolling() {
+      return enrolment != EnrolmentRelay.Phase.NONE;
+    }
+
+    /** What its certificate says; null if it has none. */
     @Nullable
-    PeerId issuer() {
+    Issuer issuer() {
       return issuer;
     }
 
@@ -111,13 +129,15 @@ final class MemberGate {
   // The handshake.
 
   /** Adds our policy version and our certificate. */
-  HandshakeSettings present(HandshakeSettings settings) {
+  HandshakeSettings present(ServerConnection connection, HandshakeSettings settings) {
     if (state == null) {
       return settings;
     }
     ByteWriter out = new ByteWriter(256);
-    state.current().version().encode(out);
-    state.self().encodeClaims(out);
+    MemberNode applicant = state.applicant();
+    connection.membership().isApplying = applicant != null;
+    state.forHandshake().version().encode(out);
+    (applicant == null ? state.self() : applicant).encodeClaims(out);
     return settings.withCredentials(Bytes.wrap(out.toArray()));
   }
 
@@ -135,7 +155,7 @@ final class MemberGate {
     MemberNode node = MemberNode.decodeClaims(shown.peer(), in);
     peer.node = node;
     peer.issuer = node.certificate().issuer();
-    peer.owesPolicy = peer.version.isAfter(shared.current().version());
+    peer.owesPolicy = peer.version.isAfter(shared.forHandshake().version());
     return () -> {
       HandshakeComputation.Result result = proof.run();
       return result.failure() != null || shared.isAuthentic(node)
@@ -148,6 +168,25 @@ final class MemberGate {
     };
   }
 
+  /** Whether an authenticated peer has dialled this node to apply to an enroller. */
+  boolean isApplicant(ServerConnection connection) {
+    Policy policy = state == null ? null : state.current().policy();
+    PeerMembership peer = connection.membership();
+    return policy != null
+        && connection.direction() == Direction.INBOUND
+        && !peer.isApplying
+        && knowsFormat(connection, policy)
+        && policy.isApplicant(connection.handshake().proven().peer(), peer.issuer);
+  }
+
+  /** The reason that goes with a {@link #refusal}. A node of 0.5.0 logs from it that it is too old. */
+  CloseReason refusalReason(ServerConnection connection) {
+    Policy policy = state == null ? null : state.forHandshake().policy();
+    return policy != null && policy.format() > 2 && !knowsFormat(connection, policy)
+        ? CloseReason.OUTDATED_VERSION
+        : CloseReason.NOT_ADMITTED;
+  }
+
   /** Why an authenticated peer may not be connected; null if it may. */
   @Nullable
   String refusal(ServerConnection connection) {
@@ -155,7 +194,7 @@ final class MemberGate {
       return null;
     }
     AuthenticatedPeer proven = connection.handshake().proven();
-    Authorizer authorizer = state.current();
+    Authorizer authorizer = state.forHandshake();
     MemberStatus member = authorizer.member(proven.peer(), connection.membership().issuer);
     connection.membership().status = member;
     if (!MessageType.POLICY.isIn(proven.traits().extensions())) {
@@ -163,14 +202,28 @@ final class MemberGate {
     }
     Policy policy = authorizer.policy();
     if (policy != null && !knowsFormat(connection, policy)) {
-      return "the network has policy format 2, which needs a newer release of Fencewire";
+      return "the network has policy format " + policy.format()
+          + ", which needs a newer release of Fencewire";
     }
     PeerMembership peer = connection.membership();
+    if (peer.isApplying
+        && (connection.direction() == Direction.INBOUND
+            || connection.handshake().isComplete())) {
+      return connection.direction() == Direction.INBOUND
+          ? "this node is not enrolled yet"
+          : "this node is set to apply to an enroller, but its invitation does not have the role '"
+              + Policy.APPLICANT_ROLE + "'";
+    }
     if (peer.version.epoch() == authorizer.version().epoch()
         && (peer.hasSentFork || state.isFork(peer.version))) {
       state.sawFork(peer.version);
       return "its policy " + peer.version + " and our policy " + authorizer.version()
           + " were signed by different copies of the owner's directory";
+    }
+    Manifest.Name seal = policy == null ? null : policy.missingSeal(proven.peer(), peer.issuer);
+    if (seal != null) { // until that is here, the peer has no other right than to send it
+      state.wantSeal(seal);
+      return null;
     }
     return switch (member.state()) {
       case ACTIVE -> null;
@@ -185,8 +238,7 @@ final class MemberGate {
   }
 
   private static boolean knowsFormat(ServerConnection connection, Policy policy) {
-    return policy.format() == 1
-        || connection.handshake().proven().traits().extensions() >= Policy.FORMAT_2_EXTENSIONS;
+    return connection.handshake().proven().traits().extensions() >= policy.extensionsMin();
   }
 
   /** A peer is admitted. */
@@ -235,7 +287,7 @@ final class MemberGate {
 
   /** Sends our policy to a peer that we have judged, unless it has that one. */
   void sendPolicy(ServerConnection connection) {
-    Policy policy = state == null ? null : state.current().policy();
+    Policy policy = state == null ? null : state.forHandshake().policy();
     PeerMembership peer = connection.membership();
     if (policy != null
         && policy.version().isAfter(peer.version)

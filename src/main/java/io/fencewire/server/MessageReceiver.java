@@ -169,8 +169,12 @@ record MessageReceiver(
       case TOPICS -> filter(connection, arrived);
       case UPLINK -> uplinkStatus(connection, arrived);
       case POLICY -> members.received(connection, (PolicyMessage) message);
-      case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE, FRAGMENT ->
-        violation(connection, message.type() + " was not requested", now);
+      case BLOCK_RESPONSE,
+          PUZZLE_RESPONSE,
+          CHALLENGE_REQUEST,
+          CHALLENGE_RESPONSE,
+          FRAGMENT,
+          ENROLMENT -> violation(connection, message.type() + " was not requested", now);
     }
   }
 

@@ -23,6 +23,7 @@ import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
 import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -181,7 +182,7 @@ final class PeerServer {
         members.sendPolicy(connection);
         String refusal = members.refusal(connection);
         if (refusal != null) {
-          closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
+          closer.close(connection, members.refusalReason(connection), refusal, now);
         } else {
           members.noteTopics(connection);
           exchanges.revoke(connection);
@@ -334,6 +335,11 @@ final class PeerServer {
       handshakes.proved(connection, result, now);
       receiver.drain(connection, now);
     });
+  }
+
+  /** The enrolment service has replied to a step; with nothing if it has failed. */
+  void enrolmentReplied(ServerConnection connection, Bytes body, long now) {
+    turn(now, () -> handshakes.enrolmentReplied(connection, body, now));
   }
 
   /** The write in flight has left for the kernel. */

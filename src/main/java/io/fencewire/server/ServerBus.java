@@ -9,6 +9,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.LinkStatus;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
@@ -165,6 +166,18 @@ final class ServerBus implements ServerPort {
         .otherwise(
             problem -> HandshakeComputation.Result.undone(String.valueOf(problem.getMessage())))
         .onSuccess(result -> inTurn(() -> server.proved(connection, result, reading())));
+  }
+
+  @Override
+  public void enrolmentStep(ServerConnection connection, @Nullable PeerId applicant, Bytes body) {
+    bus.askHere(
+            bus.addresses().enrolment(bus.jvm()),
+            new MemberMessage.EnrolmentStep(applicant, body),
+            EnrolmentRelay.ANSWER_NANOS / 1_000_000,
+            MemberMessage.Document.class)
+        .map(MemberMessage.Document::bytes)
+        .otherwise(Bytes.EMPTY) // that closes the connection, and the applicant dials again
+        .onSuccess(reply -> inTurn(() -> server.enrolmentReplied(connection, reply, reading())));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.WireMessage;
@@ -112,6 +113,13 @@ interface ServerPort {
    * PeerServer#proved} follows, also when there is no room for it.
    */
   void prove(ServerConnection connection, HandshakeComputation proof);
+
+  /**
+   * Hands a step of an enrolment to the node's enrolment service; {@link PeerServer#enrolmentReplied} follows.
+   *
+   * @param applicant null if this node is the applicant
+   */
+  default void enrolmentStep(ServerConnection connection, @Nullable PeerId applicant, Bytes body) {}
 
   /** Notes a transition. */
   void became(ServerConnection connection, ConnectionState from, String why);

@@ -5,10 +5,12 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.Preset;
+import io.fencewire.api.CodeOptions;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.DirectRequestOptions;
+import io.fencewire.api.EnrolmentDecision;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
@@ -41,6 +43,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** The examples of the API's Javadoc, so that they compile. Each method is named after the type that shows it. */
 abstract class JavadocExamples {
@@ -80,6 +83,33 @@ abstract class JavadocExamples {
     network
         .requestMember("station-17", "doors", Buffer.buffer("open"), options)
         .onFailure(problem -> log("failed: " + problem));
+  }
+
+  void enroller(PeerNetwork network) {
+    network
+        .enroller()
+        .createCodes(List.of("acme/north/17"), new CodeOptions())
+        .onSuccess(codes -> log(codes.get(0)));
+  }
+
+  void enrolledDevice(Vertx vertx, String invitation, String code) {
+    FencewireOptions options = new FencewireOptions()
+        .setPreset(Preset.DEVICE)
+        .setDataDirectory("data")
+        .setInvitation(invitation)
+        .setEnrolCode(code);
+    Fencewire.start(vertx, options)
+        .compose(node -> node.network().membership().enrolled())
+        .onSuccess(member -> log("this is " + member.name()));
+  }
+
+  void enrolmentCallback(PeerNetwork network) {
+    network
+        .enroller()
+        .approveWith(request -> Future.succeededFuture(
+            request.data().toString().equals("SN-17")
+                ? EnrolmentDecision.approve("acme/oslo/17")
+                : EnrolmentDecision.refuse("we have not sold this device")));
   }
 
   void requestDeadline(PeerNetwork network) {

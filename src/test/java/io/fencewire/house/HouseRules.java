@@ -227,6 +227,9 @@ final class HouseRules {
       room(
           "service.devices",
           "api bus bus.message monitor peer policy protocol.wire service.presence storage.file storage.journal"),
+      room(
+          "service.enrol",
+          "api bus bus.message monitor peer policy protocol.identity protocol.wire service.members storage.file storage.journal"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
@@ -299,6 +302,7 @@ final class HouseRules {
               + " MessageRejectedException MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishRouter PublishOptions"
               + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
+              + " CodeOptions Enroller EnrolmentDecision EnrolmentRequest"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
       room("service.presence", "PeerRecorder"),
@@ -368,7 +372,8 @@ final class HouseRules {
           "CoalescingQuery DegradationProbe HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(
           "service.members",
-          "HubAnnouncer HubMonitor ManifestCollector ManifestFetcher MemberClient MemberQueryServer MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
+          "EnrolledNodeFinder FleetSession HubAnnouncer HubMonitor ManifestCollector ManifestFetcher MemberClient MemberQueryServer MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
+      room("service.enrol", "EnrollerService EnrolmentClient LedgerFile"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room(

@@ -26,6 +26,10 @@ class ConfigurationReferenceTest {
           "",
           "preset data node components key network.protocol network.name network.invitation network.folder listen.host listen.port listen.transport peers.bootstrap"),
       new PageSection(
+          "Enrolment",
+          "",
+          "network.enrolCode network.enrollers network.enrolData network.enrollerKey"),
+      new PageSection(
           "Storage",
           "",
           "storage.directory storage.maxBytes storage.maxAge storage.outbox storage.retainAll gossip.retention groups tables.definitions gossip.requireDisk replication.rateLimit tables.maxBytes files.maxBytes files.maxCount"),

@@ -24,6 +24,7 @@ import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -72,12 +73,12 @@ class AuthorizerTest {
         Map.of(Right.PUBLISH, "temp.1", Right.HANDLE, "reset", Right.REQUEST, "time");
     for (Right right : Right.values()) {
       for (String topic : List.of("temp.1", "reset", "time", "other")) {
-        assertThat(AT_FIRST.denial(NODE.peerId(), FLEET.peerId(), right, topic) == null)
+        assertThat(AT_FIRST.denial(NODE.peerId(), Issuer.of(FLEET.peerId()), right, topic) == null)
             .as("%s on %s", right, topic)
             .isEqualTo(topic.equals(own.get(right)));
       }
     }
-    assertThat(AT_FIRST.denial(NODE.peerId(), FLEET.peerId(), Right.PUBLISH, "orders"))
+    assertThat(AT_FIRST.denial(NODE.peerId(), Issuer.of(FLEET.peerId()), Right.PUBLISH, "orders"))
         .isEqualTo("role 'sensor' of member 'fleet' may not publish on 'orders'");
   }
 
@@ -116,17 +117,21 @@ class AuthorizerTest {
     PolicyEditor draft = PolicyEditor.after(FIRST);
     Policy policy = draft
         .setState(
-            draft.select(NODE.peerId().toString(), node -> FLEET.peerId()), MemberState.REMOVED)
+            draft.select(NODE.peerId().toString(), node -> Issuer.of(FLEET.peerId())),
+            MemberState.REMOVED)
         .sign(OWNER);
-    assertThat(policy.member(NODE.peerId(), FLEET.peerId()).state()).isEqualTo(MemberState.REMOVED);
-    assertThat(policy.member(NODE.peerId(), OWNER.peerId()).state()).isEqualTo(MemberState.REMOVED);
-    assertThat(policy.member(id(1), FLEET.peerId()).isActive()).isTrue();
-    assertThat(policy.member(SOLO.peerId(), FLEET.peerId()).name()).isEqualTo("solo");
+    assertThat(policy.member(NODE.peerId(), Issuer.of(FLEET.peerId())).state())
+        .isEqualTo(MemberState.REMOVED);
+    assertThat(policy.member(NODE.peerId(), Issuer.of(OWNER.peerId())).state())
+        .isEqualTo(MemberState.REMOVED);
+    assertThat(policy.member(id(1), Issuer.of(FLEET.peerId())).isActive()).isTrue();
+    assertThat(policy.member(SOLO.peerId(), Issuer.of(FLEET.peerId())).name()).isEqualTo("solo");
   }
 
   @Test
   void theKeyOfANodeCertifiesNobody() {
-    assertThat(FIRST.member(NODE.peerId(), SOLO.peerId())).isEqualTo(MemberStatus.UNKNOWN);
+    assertThat(FIRST.member(NODE.peerId(), Issuer.of(SOLO.peerId())))
+        .isEqualTo(MemberStatus.UNKNOWN);
   }
 
   @Test
@@ -137,11 +142,11 @@ class AuthorizerTest {
 
   @Test
   void aNodeOfTheOwnerHasNoRightsAndEndsWithItsKey() {
-    assertThat(FIRST.member(id(1), OWNER.peerId())).isEqualTo(Policy.OWNER);
-    assertThat(FIRST.permits(id(1), OWNER.peerId(), "temp.1")).isFalse();
+    assertThat(FIRST.member(id(1), Issuer.of(OWNER.peerId()))).isEqualTo(Policy.OWNER);
+    assertThat(FIRST.permits(id(1), Issuer.of(OWNER.peerId()), "temp.1")).isFalse();
     Policy recovered = PolicyEditor.recover(FIRST, 1, ROOT, STRANGER.peerId()).sign(STRANGER);
-    assertThat(recovered.member(id(1), OWNER.peerId())).isEqualTo(MemberStatus.UNKNOWN);
-    assertThat(recovered.member(id(1), ROOT.peerId())).isEqualTo(Policy.OWNER);
+    assertThat(recovered.member(id(1), Issuer.of(OWNER.peerId()))).isEqualTo(MemberStatus.UNKNOWN);
+    assertThat(recovered.member(id(1), Issuer.of(ROOT.peerId()))).isEqualTo(Policy.OWNER);
   }
 
   @ParameterizedTest
@@ -152,10 +157,13 @@ class AuthorizerTest {
     assertThat(authorizer.judge(READING)).isEqualTo(verdict);
     assertThat(authorizer.judge(batch(NODE, GRANT, "orders", 1)))
         .isEqualTo(Authorizer.Verdict.VOID);
-    assertThat(authorizer.denial(NODE.peerId(), FLEET.peerId(), Right.PUBLISH, "temp.1"))
+    assertThat(authorizer.denial(NODE.peerId(), Issuer.of(FLEET.peerId()), Right.PUBLISH, "temp.1"))
         .contains(cause);
     assertThat(authorizer.denial(
-            NODE.peerId(), FLEET.peerId(), Right.REQUEST, TopicMessage.OF_KEEPERS + "sync"))
+            NODE.peerId(),
+            Issuer.of(FLEET.peerId()),
+            Right.REQUEST,
+            TopicMessage.OF_KEEPERS + "sync"))
         .contains(cause);
   }
 
@@ -294,7 +302,8 @@ class AuthorizerTest {
     for (int author = 0; author < 4; author++) {
       for (int issuer = -1; issuer < keys.size(); issuer++) {
         for (String topic : List.of("a", "ab", "b", "c", TopicMessage.OF_NODES + "cards")) {
-          if (policy.permits(keys.get(author), issuer < 0 ? null : keys.get(issuer), topic)) {
+          if (policy.permits(
+              keys.get(author), issuer < 0 ? null : Issuer.of(keys.get(issuer)), topic)) {
             all.add(author + " " + issuer + " " + topic);
           }
         }

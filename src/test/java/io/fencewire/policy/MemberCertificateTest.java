@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class MemberCertificateTest {
 
   @Test
   void aCertificateHoldsForOneNodeInOneNetwork() {
-    assertThat(GOOD.issuer()).isEqualTo(FLEET.peerId());
+    assertThat(GOOD.issuer()).isEqualTo(Issuer.of(FLEET.peerId()));
     assertThat(GOOD.isAuthentic(NETWORK, NODE.peerId(), CHECK)).isTrue();
     assertThat(GOOD.isAuthentic(NETWORK, STRANGER.peerId(), CHECK)).isFalse();
     assertThat(GOOD.isAuthentic(OTHER_NETWORK, NODE.peerId(), CHECK)).isFalse();
@@ -88,7 +89,7 @@ class MemberCertificateTest {
           .isFalse();
     }
     assertThat(state.hasAuthenticCertificate(batch(STRANGER, grant, "t", 1))).isFalse();
-    assertThat(state.issuerOf(SOLO.peerId())).isEqualTo(FLEET.peerId());
+    assertThat(state.issuerOf(SOLO.peerId())).isEqualTo(Issuer.of(FLEET.peerId()));
     assertThat(state.issuerOf(STRANGER.peerId())).isNull();
   }
 
@@ -97,7 +98,7 @@ class MemberCertificateTest {
     Batch batch = batch(NODE, GOOD.grant(), "t", 1);
     Bytes bytes = written(batch::encode);
     assertThat(batch.bodyBytes()).isEqualTo(2);
-    assertThat(batch.aged(5).issuer()).isEqualTo(FLEET.peerId());
+    assertThat(batch.aged(5).issuer()).isEqualTo(Issuer.of(FLEET.peerId()));
     Bytes stripped = bytes.slice(0, bytes.size() - Batch.CERTIFICATE_SIZE);
     for (Bytes each : List.of(bytes, stripped, flipped(bytes, bytes.size() - 1))) {
       Batch read = Batch.decode(ByteReader.of(each));

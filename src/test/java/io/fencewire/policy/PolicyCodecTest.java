@@ -73,7 +73,7 @@ class PolicyCodecTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 3, has format 3",
+    "0, 4, has format 4",
     "145, 2, kind",
     "146, 3, unknown state or role",
     "147, 1, unknown state or role",

@@ -19,6 +19,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.List;
@@ -62,7 +63,8 @@ class PolicyEditorTest {
     assertWrong(one -> one.removeRole("boss"), "there is no role");
     assertWrong(one -> select(one, "nobody"), "there is no member");
     assertWrong(one -> one.select(id(1).toString(), node -> null), "knows the node " + id(1));
-    assertWrong(one -> one.select(id(1).toString(), node -> SOLO.peerId()), "knows the node");
+    assertWrong(
+        one -> one.select(id(1).toString(), node -> Issuer.of(SOLO.peerId())), "knows the node");
     assertWrong(one -> one.invitation("solo"), "'solo' has no open invitation");
     assertWrong(one -> one.pruneManifests(1), "the policy has 0");
     assertWrong(one -> one.pruneManifests(-1), "can't prune -1");
@@ -94,7 +96,7 @@ class PolicyEditorTest {
         .hasMessageContaining("'fleet' is removed");
     assertThatThrownBy(() -> draft.add(FLEET.peerId(), true, "new", "member"))
         .hasMessageContaining("already in the policy");
-    assertThat(draft.sign(OWNER).member(id(1), FLEET.peerId()).state())
+    assertThat(draft.sign(OWNER).member(id(1), Issuer.of(FLEET.peerId())).state())
         .isEqualTo(MemberState.REMOVED);
     assertThat(draft.revive(THE_FLEET).isSameAs(FIRST)).isTrue();
   }
@@ -139,7 +141,7 @@ class PolicyEditorTest {
     assertThat(pinned.content().entries()).containsAll(others).hasSize(others.size() + 1);
     assertThat(pinned.member(id(2), null))
         .isEqualTo(new MemberStatus("fleet", "sensor", MemberState.ACTIVE));
-    assertThat(pinned.member(id(3), FLEET.peerId())).isEqualTo(MemberStatus.UNKNOWN);
+    assertThat(pinned.member(id(3), Issuer.of(FLEET.peerId()))).isEqualTo(MemberStatus.UNKNOWN);
   }
 
   @Test
@@ -175,9 +177,11 @@ class PolicyEditorTest {
             .isEqualTo(policy.content());
         Policy pruned = PolicyEditor.after(policy).pruneEntries().sign(OWNER);
         for (int node = 0; node < 3; node++) {
-          assertThat(pruned.permits(id(node), FLEET.peerId(), TopicMessage.OF_NODES + "cards"))
+          assertThat(pruned.permits(
+                  id(node), Issuer.of(FLEET.peerId()), TopicMessage.OF_NODES + "cards"))
               .as("seed %d", seed)
-              .isEqualTo(policy.permits(id(node), FLEET.peerId(), TopicMessage.OF_NODES + "cards"));
+              .isEqualTo(policy.permits(
+                  id(node), Issuer.of(FLEET.peerId()), TopicMessage.OF_NODES + "cards"));
         }
       }
     }
@@ -237,7 +241,8 @@ class PolicyEditorTest {
     }
     Policy read = Policy.decode(NETWORK, removal.sign(OWNER).bytes(), CHECK);
     assertThat(read.member(SOLO.peerId(), null).state()).isEqualTo(MemberState.REMOVED);
-    assertThat(read.member(id(5_099), FLEET.peerId()).state()).isEqualTo(MemberState.REMOVED);
+    assertThat(read.member(id(5_099), Issuer.of(FLEET.peerId())).state())
+        .isEqualTo(MemberState.REMOVED);
 
     IntStream.range(5_100, 5_200).forEach(i -> select(removal, id(i).toString()));
     assertLimit(() -> removal.sign(OWNER), "the policy is full");
@@ -245,7 +250,7 @@ class PolicyEditorTest {
 
   /** Selects as if the fleet had certified every node. */
   private static List<PeerId> select(PolicyEditor editor, String member) {
-    return editor.select(member, node -> FLEET.peerId());
+    return editor.select(member, node -> Issuer.of(FLEET.peerId()));
   }
 
   private static void assertWrong(Consumer<PolicyEditor> edit, String cause) {

@@ -16,9 +16,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.common.Sha256;
 import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.peer.MemberState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -26,6 +28,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -37,6 +41,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PolicyFuzzTest {
   private static final SignatureCheck ANY = (signer, message, signature) -> true;
   private static final Batch READING = PolicySamples.reading(1);
+  private static final MemberCertificate ENROLLED = MemberCertificate.accept(
+      NETWORK,
+      MemberCertificate.grant(
+          NETWORK, EnrollerPolicyTest.NORTH, EnrollerPolicyTest.grant(7, "oslo/17"), NODE.peerId()),
+      NODE);
+  private static final EnrolmentCode CODE =
+      EnrolmentCode.draw(EnrollerPolicyTest.NORTH.peerId(), 3, new Random(1));
+  private static final EnrolmentApplication APPLICATION = EnrolmentApplication.sign(
+      NETWORK, NODE, EnrollerPolicyTest.NORTH.peerId(), 1, CODE, Bytes.parse("6869"));
 
   @MethodSource("policies")
   @FuzzTest
@@ -78,8 +91,29 @@ class PolicyFuzzTest {
             upgraded,
             PolicyEditor.after(upgraded)
                 .announce("solo", "sensor", upgraded)
-                .sign(PolicySamples.OWNER))
+                .sign(PolicySamples.OWNER),
+            delegated())
         .map(one -> one.bytes().toArray());
+  }
+
+  private static Policy delegated() {
+    Manifest.Name kept = PolicySamples.KEPT.name();
+    return PolicyEditor.after(EnrollerPolicyTest.DELEGATED)
+        .enrollers()
+        .setState(
+            List.of(new EnrolledNode(NODE.peerId(), EnrollerPolicyTest.grant(70_000, "a/b"))),
+            MemberState.SUSPENDED,
+            false)
+        .enrollers()
+        .setState(
+            List.of(new EnrolledNode(NODE.peerId(), EnrollerPolicyTest.grant(9, "a/c"))),
+            MemberState.REMOVED,
+            false)
+        .enrollers()
+        .seal("north", PolicySamples.manifest(1))
+        .addManifest(kept)
+        .setManifestTopics(kept, new TopicFilter(List.of("temp.1"), List.of()))
+        .sign(PolicySamples.OWNER);
   }
 
   @MethodSource("texts")
@@ -159,11 +193,15 @@ class PolicyFuzzTest {
         .map(one -> one.getValue().certificate())
         .ifPresent(certificate -> assertThat(certificate.isAuthentic(NETWORK, NODE.peerId(), CHECK))
             .isEqualTo(certificate.equals(MEMBER.certificate())
+                || certificate.equals(ENROLLED)
                 || certificate.equals(MemberCertificate.NONE)));
   }
 
   static Stream<byte[]> claims() {
-    return Stream.of(claims(FIRST.version(), MEMBER), new byte[244]);
+    return Stream.of(
+        claims(FIRST.version(), MEMBER),
+        new byte[244],
+        claims(FIRST.version(), new MemberNode(NODE.peerId(), ENROLLED, true)));
   }
 
   private static byte[] claims(PolicyVersion version, MemberNode node) {
@@ -179,18 +217,95 @@ class PolicyFuzzTest {
     RoundTrip.check(input, Batch::decode, one -> written(one::encode).toArray())
         .ifPresent(batch -> {
           assertThat(batch.certificate().size())
-              .isEqualTo(batch.issuer() == null ? 0 : Batch.CERTIFICATE_SIZE);
+              .isEqualTo(
+                  batch.issuer() == null
+                      ? 0
+                      : Batch.CERTIFICATE_SIZE + batch.issuer().naming().size());
           assertThat(batch.bodyBytes())
               .isEqualTo(batch.messages().stream().mapToInt(Bytes::size).sum());
           boolean isReal = batch.log().author().equals(NODE.peerId())
-              && batch.certificate().equals(READING.certificate());
+              && (batch.certificate().equals(READING.certificate())
+                  || batch.certificate().equals(ENROLLED.grant()));
           assertThat(state(PolicyVersion.NONE).hasAuthenticCertificate(batch))
               .isEqualTo(isReal || batch.issuer() == null);
         });
   }
 
   static Stream<byte[]> batches() {
-    return Stream.of(READING, batch(SOLO, Bytes.EMPTY, "t", 1))
+    return Stream.of(
+            READING, batch(SOLO, Bytes.EMPTY, "t", 1), batch(NODE, ENROLLED.grant(), "t", 1))
         .map(one -> written(one::encode).toArray());
+  }
+
+  @MethodSource("applications")
+  @FuzzTest
+  void application(byte[] input) throws Exception {
+    RoundTrip.check(
+            input,
+            in -> EnrolmentApplication.decode(in.bytes(in.remaining(), "all")),
+            one -> one.encode().toArray())
+        .ifPresent(
+            one -> assertThat(one.isAuthentic(NETWORK, CHECK)).isEqualTo(one.equals(APPLICATION)));
+  }
+
+  static Stream<byte[]> applications() {
+    return Stream.of(APPLICATION.encode().toArray());
+  }
+
+  @MethodSource("answers")
+  @FuzzTest
+  void answer(byte[] input) throws Exception {
+    RoundTrip.check(
+            input,
+            in ->
+                EnrolmentAnswer.decode(NETWORK, APPLICATION, in.bytes(in.remaining(), "all"), ANY),
+            one -> one.sign(NETWORK, APPLICATION, NODE).toArray())
+        .ifPresent(one -> assertThat(one.reason()).doesNotContain("\n"));
+  }
+
+  static Stream<byte[]> answers() {
+    return Stream.of(
+        EnrolmentAnswer.unreached("busy").toArray(),
+        new EnrolmentAnswer(EnrolmentAnswer.Outcome.GRANTED, ENROLLED.grant())
+            .sign(NETWORK, APPLICATION, NODE)
+            .toArray());
+  }
+
+  @MethodSource("grantLists")
+  @FuzzTest
+  void grantList(byte[] input) throws Exception {
+    RoundTrip.check(
+        input,
+        EnrolledNode::decode,
+        nodes -> written(out -> EnrolledNode.encode(nodes, out)).toArray());
+    RoundTrip.check(
+        input,
+        in -> GrantQuery.decode(in.bytes(in.remaining(), "all")),
+        query -> query.encode().toArray());
+  }
+
+  static Stream<byte[]> grantLists() {
+    return Stream.of(
+        written(out -> EnrolledNode.encode(
+                List.of(new EnrolledNode(NODE.peerId(), EnrollerPolicyTest.grant(7, "a/b"))), out))
+            .toArray(),
+        new GrantQuery(NODE.peerId(), 5, Set.of("acme/a/b")).encode().toArray());
+  }
+
+  @MethodSource("codes")
+  @FuzzTest
+  void codeText(byte[] input) {
+    EnrolmentCode code;
+    try {
+      code = EnrolmentCode.parse(new String(input, StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException wrong) {
+      assertThat(wrong).hasMessageContaining("enrolment code");
+      return;
+    }
+    assertThat(EnrolmentCode.parse(code.encode())).isEqualTo(code);
+  }
+
+  static Stream<byte[]> codes() {
+    return Stream.of(CODE.encode().getBytes(StandardCharsets.UTF_8));
   }
 }

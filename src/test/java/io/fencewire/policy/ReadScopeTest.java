@@ -13,6 +13,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
@@ -37,7 +38,7 @@ class ReadScopeTest {
   }
 
   private ReadScope scope() {
-    return authorizer().readScope(TILL, TILLS);
+    return authorizer().readScope(TILL, Issuer.of(TILLS));
   }
 
   private static RoleRights publisher(String name, String pattern) {
@@ -69,8 +70,9 @@ class ReadScopeTest {
             "north/x",
             Right.REQUEST,
             "stock/north/" + TILL)
-        .forEach((right, topic) ->
-            assertThat(authorizer().denial(TILL, TILLS, right, topic)).isNull());
+        .forEach(
+            (right, topic) -> assertThat(authorizer().denial(TILL, Issuer.of(TILLS), right, topic))
+                .isNull());
     Map.of(
             Right.PUBLISH,
             "orders/" + id(2),
@@ -78,18 +80,19 @@ class ReadScopeTest {
             "northern/x",
             Right.REQUEST,
             "stock/{name}/{id}")
-        .forEach((right, topic) ->
-            assertThat(authorizer().denial(TILL, TILLS, right, topic)).contains(topic));
+        .forEach(
+            (right, topic) -> assertThat(authorizer().denial(TILL, Issuer.of(TILLS), right, topic))
+                .contains(topic));
   }
 
   @Test
   void theOwnerAndUpgradedRolesReadAllAndStrangersNothing() {
     draft.add(id(5), false, "hub", "relay").setState(List.of(TILLS), MemberState.SUSPENDED);
-    assertThat(authorizer().readScope(id(3), OWNER.peerId())).isEqualTo(ReadScope.ALL);
+    assertThat(authorizer().readScope(id(3), Issuer.of(OWNER.peerId()))).isEqualTo(ReadScope.ALL);
     assertThat(authorizer().readScope(id(5), null)).isEqualTo(ReadScope.ALL);
     assertThat(authorizer().readScope(TILL, null)).isEqualTo(ReadScope.NONE);
     assertThat(scope()).isEqualTo(ReadScope.NONE);
-    assertThat(Authorizer.JOINING.readScope(TILL, TILLS)).isEqualTo(ReadScope.NONE);
+    assertThat(Authorizer.JOINING.readScope(TILL, Issuer.of(TILLS))).isEqualTo(ReadScope.NONE);
     assertThatThrownBy(() -> draft.setReads("relay", List.of("a")))
         .hasMessageContaining("must read everything");
   }
@@ -98,13 +101,15 @@ class ReadScopeTest {
   void aPatternIsDeniedOnlyIfNoTopicOfItIsReadable() {
     for (String pattern : List.of("*", "cmd/*", "north/a*", "n*x", "prices")) {
       assertThat(authorizer()
-              .readDenial(TILL, TILLS, TopicSelector.ofPattern(pattern).name()))
+              .readDenial(
+                  TILL, Issuer.of(TILLS), TopicSelector.ofPattern(pattern).name()))
           .as(pattern)
           .isNull();
     }
     for (String pattern : List.of("south/*", "p*x", "north")) {
       assertThat(authorizer()
-              .readDenial(TILL, TILLS, TopicSelector.ofPattern(pattern).name()))
+              .readDenial(
+                  TILL, Issuer.of(TILLS), TopicSelector.ofPattern(pattern).name()))
           .isEqualTo("role 'till' of member 'north' may not read '" + pattern + "'");
     }
   }
@@ -157,8 +162,8 @@ class ReadScopeTest {
     PolicyEditor old = PolicyEditor.after(FIRST)
         .setRole(publisher("till", "a/{id}"))
         .add(TILLS, true, "north", "till");
-    assertThat(old.sign(OWNER).permits(TILL, TILLS, "a/{id}")).isTrue();
-    assertThat(old.sign(OWNER).permits(TILL, TILLS, "a/" + TILL)).isFalse();
+    assertThat(old.sign(OWNER).permits(TILL, Issuer.of(TILLS), "a/{id}")).isTrue();
+    assertThat(old.sign(OWNER).permits(TILL, Issuer.of(TILLS), "a/" + TILL)).isFalse();
     assertThatThrownBy(() -> old.upgrade(HUB))
         .hasMessageContaining("role 'till' has a pattern with {id}");
     assertThatThrownBy(() -> old.setReads("till", List.of()))

@@ -35,7 +35,8 @@ class RightLossTest {
     assertThat(reaches("orders*", wanting("orders.1").plus(wanting("prices")))).isTrue();
     assertThat(reaches("orders", NodeProfile.of(NODE, null, ReadScope.ALL))).isTrue();
     assertThat(reaches(
-            "orders", NodeProfile.of(NODE, null, ReadScope.of(List.of("prices"), NODE, "a"))))
+            "orders",
+            NodeProfile.of(NODE, null, ReadScope.of(List.of("prices"), NODE, "a", false))))
         .isFalse();
     assertThat(reaches(
             "t999",

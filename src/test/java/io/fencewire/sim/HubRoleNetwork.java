@@ -26,6 +26,7 @@ import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.storage.journal.Backpressure;
@@ -255,7 +256,8 @@ final class HubRoleNetwork {
     PolicyEditor draft = PolicyEditor.after(policy);
     policy = draft
         .setState(
-            draft.select(id(hub).toString(), node -> new ToyIdentity(HUB_INVITATION).peerId()),
+            draft.select(
+                id(hub).toString(), node -> Issuer.of(new ToyIdentity(HUB_INVITATION).peerId())),
             MemberState.REMOVED)
         .sign(root);
     runningHubs().forEach(other -> onApp(other, () -> state(other).adopt(policy, List.of())));

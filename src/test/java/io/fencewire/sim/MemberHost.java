@@ -11,6 +11,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ final class MemberHost implements SimMembership {
   }
 
   @Nullable
-  PeerId issuer() {
+  Issuer issuer() {
     return state == null ? null : state.self().certificate().issuer();
   }
 

@@ -11,6 +11,7 @@ import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -104,11 +105,11 @@ public final class OwnerSchedule implements Schedule {
       return key;
     }
 
-    private static PeerId issuer(OwnedFleet.Device device) {
-      return new ToyIdentity(device.invitation).peerId();
+    private static Issuer issuer(OwnedFleet.Device device) {
+      return Issuer.of(new ToyIdentity(device.invitation).peerId());
     }
 
-    private Grant grantOf(PeerId node, PeerId issuer) {
+    private Grant grantOf(PeerId node, Issuer issuer) {
       return grants.getOrDefault(node, grants.get(issuer));
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The machines and links of the schedule {@code presets}, and which of them work now. */
 final class PresetFleet {
-  static final int ADDRESSES = 14;
+  static final int ADDRESSES = 17;
 
   /** Only the first addresses can be dialled from everywhere. */
   static final int HUBS_MAX = 3;
@@ -41,6 +41,9 @@ final class PresetFleet {
 
   /** Whether the office publishes firmware, and the devices fetch it. */
   boolean hasFirmware;
+
+  /** Whether the policy has format 3. The devices then have grants of an enroller, and the office runs another. */
+  boolean hasEnrollers;
 
   /** The heap of each node. With a tiny one, a few batches fill the budget for unverified ones. */
   long heapBytes = SimJvm.HEAP_BYTES;

@@ -7,6 +7,7 @@ import io.fencewire.assembly.NodeCredentials;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Invitation;
+import io.fencewire.policy.MemberCertificate;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.StartCounter;
 import io.fencewire.service.members.MembershipStore;
@@ -222,9 +223,22 @@ final class PresetHost {
 
   private @Nullable MembershipStore openMembership(NodeOptions options) throws IOException {
     Invitation invitation = options.member().invitation();
-    return invitation == null
+    MembershipStore store = invitation == null
         ? null
-        : MembershipStore.open(memberFolder, invitation, PresetOwner::keyOf, identity, true);
+        : MembershipStore.open(
+            memberFolder,
+            invitation,
+            PresetOwner::keyOf,
+            identity,
+            true,
+            options.member().enrolment().applies());
+    if (store != null && store.state().awaitsGrant()) {
+      store.saveGrant(MemberCertificate.accept(
+          store.state().network(),
+          Objects.requireNonNull(fleet.owner).factoryGrant(this),
+          identity));
+    }
+    return store;
   }
 
   private void startFailed(Throwable problem, boolean hasCause) {

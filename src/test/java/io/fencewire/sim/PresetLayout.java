@@ -110,11 +110,19 @@ final class PresetLayout {
     return links.getOrDefault(address, ReplicaNetwork.NORMAL_LINK);
   }
 
-  PresetHost add(PresetHost.Kind kind, String member, int address, @Nullable SimLan lan) {
+  PresetHost add(PresetHost.Kind kind, String name, int address, @Nullable SimLan lan) {
+    boolean needsPrefix =
+        fleet.hasEnrollers && kind == PresetHost.Kind.DEVICE && !name.contains("/");
+    String member = needsPrefix ? PresetOwner.FACTORY_PREFIX + name : name;
     long earlier =
         fleet.hosts.stream().filter(host -> host.member.equals(member)).count();
     PresetHost host = new PresetHost(
-        fleet, kind, earlier == 0 ? member : member + "-" + earlier, member, address, lan);
+        fleet,
+        kind,
+        (earlier == 0 ? member : member + "-" + earlier).replace("/", "-"),
+        member,
+        address,
+        lan);
     fleet.hosts.add(host);
     if (lan != null) {
       fleet.net.attach(address, lan);

@@ -7,16 +7,20 @@ import io.fencewire.assembly.NodeCredentials;
 import io.fencewire.common.EnumNames;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
+import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PresenceQuery;
+import io.fencewire.service.members.FleetSession;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.OwnerSession;
@@ -38,6 +42,20 @@ final class PresetOwner {
   static final String OFFICE_TOPIC = "stock";
   static final String DEVICE_TOPIC = "doors";
 
+  /** The enroller that the office runs, with its prefix and its highest serial. */
+  static final String ENROLLER = "office";
+
+  static final String PREFIX = "n/";
+  static final int SERIAL_MAX = 100;
+
+  /** The prefix of the enroller whose grants the devices have from their start. No node runs it. */
+  static final String FACTORY_PREFIX = "f/";
+
+  private static final int IMAGE_KEY = 900;
+  private static final int FACTORY_KEY = 901;
+  private static final int OFFICE_KEY = 902;
+  static final SigningIdentity ENROLLER_KEY = new ToyIdentity(OFFICE_KEY);
+
   private static final int ROOT_KEY = 1_000;
   private static final int OWNER_KEY = ROOT_KEY + 1;
 
@@ -45,7 +63,7 @@ final class PresetOwner {
   private final int address;
   private final SigningIdentity root = new ToyIdentity(ROOT_KEY);
   private final SigningIdentity key = new ToyIdentity(OWNER_KEY);
-  private final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
+  final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
   private final MembershipFolder folder = MembershipFolder.inMemory();
   private final Map<String, Integer> invitationKeys = new HashMap<>();
   private Future<?> last = Future.succeededFuture();
@@ -88,7 +106,28 @@ final class PresetOwner {
         .setReads("office", List.of())
         .setRole(new RoleRights("instance", List.of(), List.of("groups/*"), List.of()))
         .setReads("instance", List.of(PresetTopic.ORDERS.pattern(), PresetTopic.SCANS.pattern()));
-    members.forEach(host -> add(draft, host.member, host.kind));
+    if (fleet.hasEnrollers) {
+      draft
+          .delegate()
+          .setRole(new RoleRights(
+              "applied", List.of("readings/{name}"), List.of(DEVICE_TOPIC), List.of()))
+          .setReads("applied", List.of())
+          .add(new ToyIdentity(IMAGE_KEY).peerId(), true, "image", Policy.APPLICANT_ROLE)
+          .enrollers()
+          .add(
+              new ToyIdentity(FACTORY_KEY).peerId(),
+              "factory",
+              "device",
+              HubRole.USUAL_NAME,
+              FACTORY_PREFIX,
+              2,
+              SERIAL_MAX)
+          .enrollers()
+          .add(ENROLLER_KEY.peerId(), ENROLLER, "applied", "office", PREFIX, 2, SERIAL_MAX);
+    }
+    members.stream()
+        .filter(host -> !isEnrolled(host))
+        .forEach(host -> add(draft, host.member, host.kind));
     Policy first = draft.sign(key);
     try {
       OwnerStore.create(folder, first, List.of(), hubs, root::verify);
@@ -106,6 +145,13 @@ final class PresetOwner {
 
   /** Sets the invitation of a host's member. That of a hub carries the policy. */
   void giveInvitation(PresetHost host) {
+    if (isEnrolled(host)) {
+      host.configuration.set("network.invitation", image(true)).set("network.enrollers", "factory");
+      return;
+    }
+    if (fleet.hasEnrollers && host.kind == PresetHost.Kind.OFFICE) {
+      host.configuration.set("network.enrollerKey", enrollerKey(OFFICE_KEY));
+    }
     OwnerStore store = open();
     Invitation invitation = new Invitation(
         network,
@@ -114,6 +160,72 @@ final class PresetOwner {
         store.addresses(),
         host.kind == PresetHost.Kind.HUB ? store.policy().bytes() : Bytes.EMPTY);
     host.configuration.set("network.invitation", invitation.encode(Invitation.Kind.INVITATION));
+  }
+
+  private boolean isEnrolled(PresetHost host) {
+    return fleet.hasEnrollers && host.kind == PresetHost.Kind.DEVICE;
+  }
+
+  /** The grant that a device has got in the factory. A replacement has the next generation. */
+  Bytes factoryGrant(PresetHost host) {
+    SigningIdentity factory = new ToyIdentity(FACTORY_KEY);
+    int index = fleet.hosts.indexOf(host);
+    long earlier = fleet.hosts.subList(0, index).stream()
+        .filter(other -> other.member.equals(host.member))
+        .count();
+    return MemberCertificate.grant(
+        network,
+        factory,
+        new Issuer(
+            factory.peerId(),
+            index + 1,
+            (int) earlier + 1,
+            host.member.substring(FACTORY_PREFIX.length())),
+        host.id());
+  }
+
+  /** The invitation of the factory image. */
+  String image(boolean carriesPolicy) {
+    OwnerStore store = open();
+    return new Invitation(
+            network,
+            seed(IMAGE_KEY),
+            store.policy().version(),
+            store.addresses(),
+            carriesPolicy ? store.policy().bytes() : Bytes.EMPTY)
+        .encode(Invitation.Kind.INVITATION);
+  }
+
+  private String enrollerKey(int number) {
+    return new Invitation(network, seed(number), PolicyVersion.NONE, List.of(), Bytes.EMPTY)
+        .encode(Invitation.Kind.ENROLLER_KEY);
+  }
+
+  Policy policy() {
+    return open().policy();
+  }
+
+  /** Adds an enroller like the office's, which a hub runs after its next start. */
+  Future<?> addEnroller(String name, PresetHost hub) {
+    hub.configuration.set("network.enrollerKey", enrollerKey(OFFICE_KEY + 1));
+    return command(
+        "adds enroller " + name,
+        false,
+        session -> session.add(draft -> draft
+            .enrollers()
+            .add(
+                new ToyIdentity(OFFICE_KEY + 1).peerId(),
+                name,
+                "applied",
+                HubRole.USUAL_NAME,
+                PREFIX,
+                2,
+                SERIAL_MAX)));
+  }
+
+  /** Runs a command for enrolled nodes. */
+  Future<?> onFleet(Function<FleetSession, Future<?>> command) {
+    return command("changes its fleet", false, session -> command.apply(session.fleet()));
   }
 
   private static Bytes seed(int number) {
@@ -128,7 +240,15 @@ final class PresetOwner {
 
   /** Removes a member by its name, or one of its nodes by the identity. */
   Future<?> remove(String member, boolean isForced) {
-    return command("removes " + member, isForced, session -> session.remove(member));
+    return command(
+        "removes " + member,
+        isForced,
+        session -> session
+            .fleet()
+            .setState(List.of(member), MemberState.REMOVED)
+            .compose(change -> change.report() != null
+                ? Future.succeededFuture(change.report())
+                : session.remove(member)));
   }
 
   private OwnerStore open() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR29.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR32.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -45,6 +45,7 @@ public final class PresetSchedule implements Schedule {
     private final ProgressChecker progress;
     private final RecoveryChecker recovery;
     private final DeviceListChecker devices;
+    private final @Nullable EnrolmentChecker enrolments;
     private final List<Runnable> eachSecond;
 
     private Run(World world) {
@@ -52,6 +53,7 @@ public final class PresetSchedule implements Schedule {
       this.choices = world.choices();
       this.fleet = new PresetFleet(world, !choices.oneIn(5));
       fleet.heapBytes = choices.oneIn(3) ? 64 * 1024 : fleet.heapBytes;
+      fleet.hasEnrollers = fleet.owner != null && choices.oneIn(2);
       boolean hasFiles = choices.oneIn(2);
       PresetLayout layout = new PresetLayout(fleet);
       layout.draw(hasFiles);
@@ -64,6 +66,7 @@ public final class PresetSchedule implements Schedule {
       this.progress = new ProgressChecker(fleet, deliveries);
       this.recovery = new RecoveryChecker(fleet, monitor, progress);
       this.devices = new DeviceListChecker(fleet);
+      this.enrolments = fleet.hasEnrollers ? new EnrolmentChecker(fleet) : null;
       this.eachSecond = List.of(
           monitor::tick,
           new FlushChecker(fleet)::tick,
@@ -88,6 +91,9 @@ public final class PresetSchedule implements Schedule {
 
     private void tick(long seconds) {
       eachSecond.forEach(Runnable::run);
+      if (enrolments != null) {
+        enrolments.tick(seconds);
+      }
       if (seconds % 5 == 0) {
         deliveries.tick();
         evictions.tick();
@@ -143,6 +149,9 @@ public final class PresetSchedule implements Schedule {
       deliveries.checkEnd();
       recovery.checkEnd();
       devices.checkEnd();
+      if (enrolments != null) {
+        enrolments.checkEnd();
+      }
       if (deliveries.debts().isEmpty() && fleet.memberHubs().stream().allMatch(PresetHost::works)) {
         evictions.checkEmptyUploads();
         if (choices.oneIn(8)) {

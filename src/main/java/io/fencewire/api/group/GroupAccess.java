@@ -6,6 +6,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.policy.Right;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupAccess(String name, String selector, Set<PeerId> instances, GroupHubList hubs) {
   /** Why a node may not; null if it may. The text does not reveal the topic. */
   @Nullable
-  String denial(Authorizer policy, PeerId node, @Nullable PeerId issuer) {
+  String denial(Authorizer policy, PeerId node, @Nullable Issuer issuer) {
     if ((policy.isOpen() || !instances.isEmpty()) && !instances.contains(node)) {
       return "node " + node + " is not listed in the group's instances";
     }

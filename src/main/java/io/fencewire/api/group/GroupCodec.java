@@ -26,6 +26,7 @@ import io.fencewire.protocol.wire.GroupMessage.Rejection;
 import io.fencewire.protocol.wire.GroupMessage.StatePart;
 import io.fencewire.protocol.wire.GroupMessage.Update;
 import io.fencewire.protocol.wire.GroupMessage.Updated;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -45,14 +46,17 @@ final class GroupCodec {
   /** No call has this id. It marks the list of revoked messages. */
   private static final long REVOKED = 0;
 
+  /** No issuer has this key. It marks an enroller's grant. */
+  private static final PeerId NAMED = PeerId.of(new byte[PeerId.SIZE]);
+
   private GroupCodec() {}
 
   /**
    * The messages for one call of a handler.
    *
-   * @param issuers the invitation keys of the authors, by which the instance finds their names in its policy
+   * @param issuers what the authors' certificates say, by which the instance finds their names in its policy
    */
-  record GroupCall(long id, List<Message<Buffer>> messages, Map<PeerId, PeerId> issuers) {}
+  record GroupCall(long id, List<Message<Buffer>> messages, Map<PeerId, Issuer> issuers) {}
 
   static Bytes encode(GroupMessage message) {
     ByteWriter out = new ByteWriter(64);
@@ -226,7 +230,13 @@ final class GroupCodec {
           .bytes(message.body().getBytes());
     }
     // Release 4 ignores what follows the messages.
-    call.issuers.forEach((author, issuer) -> out.bytes(author.toBytes()).bytes(issuer.toBytes()));
+    call.issuers.forEach((author, issuer) -> {
+      out.bytes(author.toBytes());
+      if (issuer.isNamed()) {
+        out.bytes(NAMED.toBytes());
+      }
+      out.bytes(Issuer.toBytes(issuer));
+    });
     return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
   }
 
@@ -247,7 +257,8 @@ final class GroupCodec {
     ByteReader in = ByteReader.of(all);
     int end = 0;
     while (in.remaining() >= Integer.BYTES) {
-      long length = within(in.u32("call length"), 1, 2L * GroupMessage.CALL_BYTES, "call length");
+      // The issuers of its authors follow the messages.
+      long length = within(in.u32("call length"), 1, 3L * GroupMessage.CALL_BYTES, "call length");
       if (length > in.remaining()) {
         break;
       }
@@ -293,10 +304,15 @@ final class GroupCodec {
           Instant.ofEpochMilli(in.u64("time")),
           Buffer.buffer(in.array(in.u32("length"), "body"))));
     }
-    Map<PeerId, PeerId> issuers = new LinkedHashMap<>();
+    Map<PeerId, Issuer> issuers = new LinkedHashMap<>();
     while (in.remaining() > 0) {
+      PeerId author = PeerId.of(in.array(PeerId.SIZE, "author"));
+      PeerId key = PeerId.of(in.array(PeerId.SIZE, "issuer"));
       issuers.put(
-          PeerId.of(in.array(PeerId.SIZE, "author")), PeerId.of(in.array(PeerId.SIZE, "issuer")));
+          author,
+          key.equals(NAMED)
+              ? Issuer.readNaming(PeerId.of(in.array(PeerId.SIZE, "enroller")), in)
+              : Issuer.of(key));
     }
     return new GroupCall(id, messages, issuers);
   }

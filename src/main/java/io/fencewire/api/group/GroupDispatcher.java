@@ -34,6 +34,7 @@ import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -315,13 +316,13 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
   }
 
   /** The invitation keys of the authors that the policy does not list by their own keys. */
-  private Map<PeerId, PeerId> issuersOf(List<Message<Buffer>> messages) {
-    Map<PeerId, PeerId> issuers = new LinkedHashMap<>();
+  private Map<PeerId, Issuer> issuersOf(List<Message<Buffer>> messages) {
+    Map<PeerId, Issuer> issuers = new LinkedHashMap<>();
     PolicyState state = bus.policy();
     if (state != null) {
       for (Message<Buffer> message : messages) {
         PeerId author = message.id().log().author();
-        PeerId issuer =
+        Issuer issuer =
             issuers.containsKey(author) || state.current().member(author, null).isActive()
                 ? null
                 : state.namingIssuerOf(author);
@@ -422,7 +423,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
   }
 
   /** Only an instance that may join makes a standby take over. */
-  private Future<GroupMessage> join(PeerId peer, @Nullable PeerId issuer, Join join) {
+  private Future<GroupMessage> join(PeerId peer, @Nullable Issuer issuer, Join join) {
     return (standby == null || refusal(peer, issuer, join) != null
             ? Future.<Void>succeededFuture()
             : standby.awaitTakeover())
@@ -430,7 +431,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
             refusal(peer, issuer, join), () -> seat(peer, issuer, join)));
   }
 
-  private @Nullable GroupMessage refusal(PeerId peer, @Nullable PeerId issuer, Join join) {
+  private @Nullable GroupMessage refusal(PeerId peer, @Nullable Issuer issuer, Join join) {
     applyPolicy();
     if (!isResponsible() || (!applied.isOpen() && applied.policy() == null)) {
       return INACTIVE;
@@ -447,7 +448,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
                 + describe(join.selector()));
   }
 
-  private GroupMessage seat(PeerId peer, @Nullable PeerId issuer, Join join) {
+  private GroupMessage seat(PeerId peer, @Nullable Issuer issuer, Join join) {
     if (standby != null && !(isActive() && isDelivering())) {
       return new Rejected(Rejection.UNAVAILABLE, standby.inactivity());
     }
@@ -470,7 +471,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
         + TopicSelector.text(selector) + "'";
   }
 
-  private @Nullable String denial(PeerId peer, @Nullable PeerId issuer) {
+  private @Nullable String denial(PeerId peer, @Nullable Issuer issuer) {
     if (applied.isOpen() && peer.equals(self)) {
       return null;
     }

@@ -3,6 +3,7 @@ package io.fencewire.api.group;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.reader.ReaderBlockage;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Asked;
@@ -13,6 +14,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -77,15 +79,15 @@ public final class GroupExchange {
   }
 
   /** The invitation key of a peer. The server that holds the connection, in any JVM, knows the certificate. */
-  static Future<Optional<PeerId>> issuerOf(NetworkPort network, PeerId peer) {
+  static Future<Optional<Issuer>> issuerOf(NetworkPort network, PeerId peer) {
     PolicyState state = network.bus().policy();
     return state == null || peer.equals(state.self().identity())
         ? Future.succeededFuture(Optional.ofNullable(state).map(own -> own.issuerOf(peer)))
         : network
             .network()
             .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer())
-            .map(key ->
-                key.length() == 0 ? Optional.empty() : Optional.of(PeerId.of(key.getBytes())));
+            .compose(
+                reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
   }
 
   private static Future<JsonArray> askStatus(NodeBus bus, String address, long millis) {

@@ -8,6 +8,7 @@ import io.fencewire.protocol.wire.GroupMessage.CallEnd;
 import io.fencewire.protocol.wire.GroupMessage.CallResult;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class GroupRoster {
   /** One member's session. */
   static final class Seat {
     final PeerId peer;
-    final @Nullable PeerId issuer;
+    final @Nullable Issuer issuer;
     final BatchLimit limit;
 
     /** Whether the hub holds its fetch, so that a call leaves at once. */
@@ -99,7 +100,7 @@ final class GroupRoster {
     private boolean isLeaving;
     private boolean isEvicted;
 
-    Seat(PeerId peer, @Nullable PeerId issuer, BatchLimit limit) {
+    Seat(PeerId peer, @Nullable Issuer issuer, BatchLimit limit) {
       this.peer = peer;
       this.issuer = issuer;
       this.limit = limit;

@@ -9,10 +9,10 @@ import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
@@ -99,11 +99,7 @@ final class GroupStateCodec {
     Letter.Proof proof = letter.proof();
     writeFlag(out, proof != null);
     if (proof != null) {
-      PeerId issuer = proof.issuer();
-      writeFlag(out.u8(proof.digest().size()).bytes(proof.digest()), issuer != null);
-      if (issuer != null) {
-        out.bytes(issuer.toBytes());
-      }
+      Issuer.encode(proof.issuer(), out.u8(proof.digest().size()).bytes(proof.digest()));
     }
   }
 
@@ -236,9 +232,7 @@ final class GroupStateCodec {
         in.flag("expires") ? (Long) in.u64("publish time") : null,
         readText(in),
         in.flag("proof")
-            ? new Letter.Proof(
-                in.bytes(in.u8("length"), "digest"),
-                in.flag("issuer") ? PeerId.of(in.array(PeerId.SIZE, "issuer")) : null)
+            ? new Letter.Proof(in.bytes(in.u8("length"), "digest"), Issuer.decode(in))
             : null);
   }
 

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Update;
 import io.fencewire.protocol.wire.GroupMessage.Updated;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class HubConnector {
   // Whether its connection has shown a release with standbys, and the invitation key of its
   // certificate.
   private boolean isIdentified;
-  private @Nullable PeerId issuer;
+  private @Nullable Issuer issuer;
   private int version;
 
   HubConnector(NetworkPort network, GroupAccess access, PeerId hub) {
@@ -62,7 +63,7 @@ final class HubConnector {
     return version < GroupMessage.FSYNC_SINCE;
   }
 
-  private Future<Optional<PeerId>> identify() {
+  private Future<Optional<Issuer>> identify() {
     return network
         .network()
         .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)

@@ -1,5 +1,6 @@
 package io.fencewire.api.json;
 
+import io.fencewire.api.CodeOptions;
 import io.fencewire.api.DirectRequestOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
@@ -25,6 +26,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.MemberPatterns;
+import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -45,7 +47,7 @@ public final class JsonCommandExecutor {
   private static final String COMMANDS =
       "publish, flush, subscribe, unsubscribe, startReader, stopReader, readers, deadLetters, retry, discard, seek, skipped,"
           + " deleteReader, syncStatus, membership,"
-          + " consume, leave, groups, replay, latest, purge, request, handle, drain, peers, presence, devices, dismissDevice, trace,"
+          + " consume, leave, groups, replay, latest, purge, request, handle, drain, peers, presence, devices, dismissDevice, trace, createCodes,"
           + " publishFile, startUpload, writeChunk, finishUpload, fetchFile, startDownload, readChunk, transferStatus, cancelTransfer, files,"
           + " startHubDrain, hubDrainStatus, cancelHubDrain, connect, disconnect or ban";
 
@@ -102,6 +104,21 @@ public final class JsonCommandExecutor {
         case "request" -> request(request);
         case "presence" -> presence.read(request);
         case "devices" -> new JsonDeviceCommands(port).list(request);
+        case "createCodes" -> {
+          List<String> names = request.texts("names", PolicyEditor::memberName);
+          CodeOptions options = new CodeOptions().setReplacement(request.flag("replace"));
+          if (request.has("seconds")) {
+            request.field(
+                "seconds",
+                () -> options.setLifetime(
+                    Duration.ofSeconds(request.number("seconds", 1, Long.MAX_VALUE))));
+          }
+          request.end();
+          yield network
+              .enroller()
+              .createCodes(names, options)
+              .map(codes -> JsonObject.of("codes", new JsonArray(codes)));
+        }
         case "dismissDevice" -> new JsonDeviceCommands(port).dismiss(request);
         case "trace" -> new JsonDeviceCommands(port).trace(request);
         case "peers" -> peers(request);

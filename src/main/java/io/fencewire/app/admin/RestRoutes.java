@@ -94,6 +94,7 @@ final class RestRoutes {
     ofNode(router.get(ROOT + "/presence"), this::presence);
     ofNode(router.get(ROOT + "/devices"), this::devices);
     command(router, "/devices/dismiss", "dismissDevice");
+    command(router, "/enroller/codes", "createCodes");
     ofNode(
         router.get(ROOT + "/trace"),
         (node, routing) ->

@@ -124,7 +124,7 @@ final class DirectoryCheck implements DamageHandler {
       case BLOB_DATA -> () -> BlobCheck.checkEntry(disk, guard, name);
       case BLOB_LOSSES, COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
         guard.snapshot(name)::readBytes;
-      case DELTA, DEVICES -> () -> new AppendFile(disk, guard, name).read(record -> {});
+      case DELTA, DEVICES, LEDGER -> () -> new AppendFile(disk, guard, name).read(record -> {});
       case TABLE -> () -> checkTable(name, guard);
       case MEMBERSHIP ->
         () -> MembershipReader.check(

@@ -32,10 +32,10 @@ final class CommandHelp {
         token                               Limited rights for scripts and web pages
       Own a private network:
         member, role, network               Invite members, set rights, maintain it
+        enroller, codes                     Let devices enrol from one factory image
       Tools:
         doctor                              Find what a node lacks for production
-        config, keygen                      Check a configuration, create a key
-        check                               Verify a stopped node's files
+        config, keygen, check               Check settings, create a key, verify files
         send-file, receive                  Copy a file to another machine
         devnet                              Stress-test many nodes in one process
         help, generate-completion           Describe a command, complete it in bash
@@ -107,6 +107,8 @@ final class CommandHelp {
       member invite anna --role till
       member invite ben carla --role till --out invitations
       member pin ben carla
+      enroller add factory --role station --prefix acme/ --depth 3
+      codes acme/north/17 --data hub-1
       member list
       member remove anna
       role set till --publish 'orders/{name}' --read prices

@@ -74,12 +74,16 @@ public final class MemberCommand {
       @Option(names = "--offline", description = OwnerPeersMixin.OFFLINE) boolean offline)
       throws IOException {
     List<String> names =
-        typed.stream().map(name -> PolicyEditor.name("the member name", name)).toList();
+        typed.stream().map(name -> PolicyEditor.memberName(name)).toList();
     Set<String> seen = new HashSet<>();
     for (String name : names) {
       // Many file systems ignore the case.
       if (!seen.add(out == null ? name : name.toLowerCase(Locale.ROOT))) {
         throw new IllegalArgumentException("the name '" + name + "' is given twice");
+      }
+      if (out != null && name.contains("/")) {
+        throw new IllegalArgumentException(
+            "--out can't name a file after '" + name + "'; leave it out");
       }
       if (out != null && Files.exists(owner.resolve(out).resolve(name + ".txt"))) {
         throw new IllegalArgumentException(out.resolve(name + ".txt")
@@ -297,27 +301,38 @@ public final class MemberCommand {
       mixinStandardHelpOptions = true)
   void suspend(
       @Mixin OwnerPeersMixin owner,
-      @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who,
+      @Parameters(arity = "0..*", paramLabel = "NAME|IDENTITY", description = WHO) @Nullable
+          List<String> typed,
+      @Option(names = "--from", paramLabel = "FILE", description = ListFile.NAMES) @Nullable
+          Path file,
       @Option(names = "--force", description = OwnerPeersMixin.REVIVE) boolean force)
       throws IOException {
+    List<String> who = ListFile.names(typed, file == null ? null : owner.resolve(file));
     owner.change(
-        who + (owner.isRemoved(who) ? " stays removed" : " is suspended"),
+        subject(
+            who, who.size() == 1 && owner.isRemoved(who.get(0)) ? "stays removed" : "is suspended"),
         owner.options().setForce(force),
-        network -> network.suspend(who));
+        network -> network.suspendAll(who));
   }
 
   @Command(name = "resume", description = "Ends a suspension.", mixinStandardHelpOptions = true)
   void resume(
       @Mixin OwnerPeersMixin owner,
-      @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who,
+      @Parameters(arity = "0..*", paramLabel = "NAME|IDENTITY", description = WHO) @Nullable
+          List<String> typed,
+      @Option(names = "--from", paramLabel = "FILE", description = ListFile.NAMES) @Nullable
+          Path file,
       @Option(
               names = "--force",
               description =
                   "Also bring back a removed member or node. All that it has signed is valid again.")
           boolean force)
       throws IOException {
+    List<String> who = ListFile.names(typed, file == null ? null : owner.resolve(file));
     owner.change(
-        who + " is active", owner.options().setForce(force), network -> network.resume(who));
+        subject(who, "is active"),
+        owner.options().setForce(force),
+        network -> network.resumeAll(who));
   }
 
   @Command(
@@ -327,15 +342,19 @@ public final class MemberCommand {
       mixinStandardHelpOptions = true)
   void remove(
       @Mixin OwnerPeersMixin owner,
-      @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who,
+      @Parameters(arity = "0..*", paramLabel = "NAME|IDENTITY", description = WHO) @Nullable
+          List<String> typed,
+      @Option(names = "--from", paramLabel = "FILE", description = ListFile.NAMES) @Nullable
+          Path file,
       @Option(names = "--force", description = OwnerPeersMixin.FORCE) boolean force,
       @Option(names = "--purge", description = "Revoke all its messages, also the earlier ones.")
           boolean purge)
       throws IOException {
+    List<String> who = ListFile.names(typed, file == null ? null : owner.resolve(file));
     owner.change(
-        who + " is removed" + (purge ? ", and its messages are purged" : ""),
+        subject(who, "is removed") + (purge ? ", and its messages are purged" : ""),
         owner.options().setForce(force).setPurge(purge),
-        network -> network.remove(who));
+        network -> network.removeAll(who));
   }
 
   @Command(
@@ -377,5 +396,10 @@ public final class MemberCommand {
       throws IOException {
     owner.change(
         "approved", owner.options(), network -> network.approve(hashes.toArray(String[]::new)));
+  }
+
+  private static String subject(List<String> members, String predicate) {
+    return (members.size() == 1 ? members.get(0) : "each of " + members.size() + " members") + " "
+        + predicate;
   }
 }

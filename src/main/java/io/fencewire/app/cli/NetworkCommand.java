@@ -64,7 +64,7 @@ public final class NetworkCommand {
               paramLabel = "N",
               defaultValue = "1",
               description =
-                  "The policy format. Choose 2, for read rights. The default, 1, also admits nodes of the third release.")
+                  "The policy format. Choose 2, for read rights, or 3, for enrollers too. The default, 1, also admits nodes of the third release.")
           int format,
       @Option(
               names = "--hub-role",
@@ -192,16 +192,26 @@ public final class NetworkCommand {
   @Command(
       name = "upgrade",
       description =
-          "Changes the policy to format 2, which has read rights, and shuts out nodes of release 3. So it fails while a node runs that release or is unreachable, and lists those nodes.",
+          "Changes the policy to format 2, which has read rights, and shuts out nodes of release 3. Format 3 also has enrollers, and shuts out nodes of 0.5.0. So it fails while a node may run such a release, and lists those nodes.",
       mixinStandardHelpOptions = true)
   void upgrade(
       @Mixin OwnerPeersMixin owner,
       @Option(
+              names = "--format",
+              paramLabel = "N",
+              defaultValue = "2",
+              description = "The format: 2, which is the default, or 3.")
+          int format,
+      @Option(
               names = "--force",
               description =
-                  "Upgrade all the same, if at least one node that the command can dial knows format 2.")
+                  "Upgrade all the same, if at least one node that the command can dial knows the format.")
           boolean force)
       throws IOException {
-    owner.change("the policy has format 2", owner.options().setForce(force), NetworkOwner::upgrade);
+    int present = owner.run(owner.options(), NetworkOwner::format);
+    owner.change(
+        "the policy has format " + Math.max(format, present),
+        owner.options().setForce(force),
+        network -> network.upgrade(format));
   }
 }

@@ -54,6 +54,8 @@ public enum FindingKind {
   NOT_ADMITTED(Severity.ERROR),
   /** The policy has format 1, which has no read rights. */
   POLICY_FORMAT(Severity.WARNING),
+  /** The policy has used at least 80 % of one of its limits. */
+  POLICY_ALMOST_FULL(Severity.WARNING),
   /** An invitation still admits new nodes. */
   OPEN_INVITATION(Severity.WARNING),
   /** A member has a role with all rights. */

@@ -6,6 +6,7 @@ import static io.fencewire.app.doctor.FindingKind.NO_HUB_ROLE;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB_ADDRESS;
 import static io.fencewire.app.doctor.FindingKind.OPEN_INVITATION;
+import static io.fencewire.app.doctor.FindingKind.POLICY_ALMOST_FULL;
 import static io.fencewire.app.doctor.FindingKind.POLICY_FORMAT;
 import static io.fencewire.app.doctor.FindingKind.PORT_NOT_ANNOUNCED;
 import static io.fencewire.app.doctor.FindingKind.ROLE_ALL_RIGHTS;
@@ -20,6 +21,7 @@ import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyEntry;
+import io.fencewire.policy.PolicyUsage;
 import io.fencewire.policy.RightPattern;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,15 @@ final class PolicyChecks {
             unpinnedHubs.stream()
                 .map(name -> "fencewire member pin " + name)
                 .toArray(String[]::new));
+    for (PolicyUsage usage : PolicyUsage.nearLimits(policy)) {
+      outcome.addIf(
+          true,
+          POLICY_ALMOST_FULL,
+          "The policy has " + usage.used() + " " + usage.unit() + ", and the limit is "
+              + usage.limit() + ". At the limit, the owner can't add more.",
+          "As the owner, remove what the network no longer needs, and prune the policy. Devices that an enroller admits take no space in it.",
+          "fencewire network prune");
+    }
     for (RoleRights role : policy.content().roles()) {
       List<String> holders = members(policy, entry -> entry.member().role().equals(role.name()));
       boolean readsAll = !holders.isEmpty() && policy.reads(role.name()).contains("*");

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,5 +61,5 @@ public sealed interface BlobMessage extends BusRecord {
    *
    * @param issuer of the certificate on its connection; null if no right depends on it
    */
-  record SiblingRequest(PeerId peer, @Nullable PeerId issuer, Bytes body) implements BlobMessage {}
+  record SiblingRequest(PeerId peer, @Nullable Issuer issuer, Bytes body) implements BlobMessage {}
 }

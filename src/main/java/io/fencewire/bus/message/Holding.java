@@ -5,8 +5,8 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.UplinkStatus;
 import java.util.List;
@@ -41,7 +41,7 @@ public record Holding(
     @Nullable TopicFilter peerTopics,
     @Nullable TopicFilter ownTopics,
     @Nullable MemberStatus member,
-    @Nullable PeerId issuer,
+    @Nullable Issuer issuer,
     boolean isResponsive,
     boolean isIdle,
     PathKind path,

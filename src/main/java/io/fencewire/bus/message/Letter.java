@@ -1,9 +1,9 @@
 package io.fencewire.bus.message;
 
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
+import io.fencewire.protocol.wire.Issuer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ public record Letter(
    * @param digest empty if the batch was evicted before its digest was stored
    * @param issuer the invitation key in its certificate
    */
-  public record Proof(Bytes digest, @Nullable PeerId issuer) {}
+  public record Proof(Bytes digest, @Nullable Issuer issuer) {}
 
   /** Consecutive keys. */
   public record KeyRange(long origin, long from, long to) {}

@@ -1,8 +1,10 @@
 package io.fencewire.bus.message;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What the JVMs of a member of a private network tell each other. */
 public sealed interface MemberMessage extends BusRecord {
@@ -32,6 +34,14 @@ public sealed interface MemberMessage extends BusRecord {
 
   /** Asks one JVM for its own part of a list that the owner has asked for, with the owner's call. */
   record AskPage(Bytes call) implements MemberMessage {}
+
+  /**
+   * A server passes on a step of an enrolment. Answered with a {@link Document} for the peer.
+   *
+   * @param applicant the peer that has sent this application; null if this node applies
+   * @param body in that case the answer, or empty if the peer invites the application
+   */
+  record EnrolmentStep(@Nullable PeerId applicant, Bytes body) implements MemberMessage {}
 
   /** The reply; empty if it has none. */
   record Document(Bytes bytes) implements MemberMessage {}

@@ -120,7 +120,9 @@ public sealed interface RoleAnswer extends BusRecord {
       /** The node is closing. */
       CLOSING,
       /** The publish queue is full. */
-      QUEUE_FULL
+      QUEUE_FULL,
+      /** The node has no grant yet. */
+      NOT_ENROLLED
     }
 
     /** So many messages were not queued. */

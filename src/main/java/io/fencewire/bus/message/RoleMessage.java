@@ -6,9 +6,9 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ public sealed interface RoleMessage extends BusRecord {
       Lease lease,
       long reading,
       boolean isEdge,
-      @Nullable PeerId issuer) implements RoleMessage {
+      @Nullable Issuer issuer) implements RoleMessage {
     /** For a peer that carries every topic. */
     public Prepare(PeerConnection connection, Lease lease, long reading) {
       this(connection, lease, reading, false, null);

@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
@@ -760,7 +761,7 @@ public sealed interface SyncMessage extends BusRecord {
   record ReadTable(PullRequest request) implements SyncMessage {}
 
   /** A peer's encoded request, for the history verticle of another JVM. */
-  record PeerCall(PeerId peer, @Nullable PeerId issuer, Bytes body) implements SyncMessage {}
+  record PeerCall(PeerId peer, @Nullable Issuer issuer, Bytes body) implements SyncMessage {}
 
   // To the gossip verticle.
 
@@ -769,7 +770,7 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param issuer of the certificate on its connection; null if there is none, or if no right depends on it
    */
-  record ServeRequest(ReplicaAddress from, @Nullable PeerId issuer, SyncRequest request)
+  record ServeRequest(ReplicaAddress from, @Nullable Issuer issuer, SyncRequest request)
       implements SyncMessage {
     /** Without a certificate. */
     public ServeRequest(ReplicaAddress from, SyncRequest request) {

@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.EnrolmentMessage;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.HandshakeVerdict;
@@ -87,9 +88,9 @@ final class ChallengeHandshake implements Handshake {
   @Override
   public @Nullable Taken take(FrameDecoder stream) throws HandshakeException, WireException {
     WireMessage message = stream.next();
-    if (message instanceof PolicyMessage policy
+    if ((message instanceof PolicyMessage || message instanceof EnrolmentMessage)
         && (phase == Phase.EXPECT_VERDICT || phase == Phase.COMPLETE)) {
-      return new Taken(null, policy);
+      return new Taken(null, message);
     }
     return message == null ? null : new Taken(handle(message));
   }

@@ -5,8 +5,8 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -109,11 +109,11 @@ public interface Handshake {
    *
    * @param proof the costly part of this step, after which {@link #goOn} goes on; null if there is
    *     none
-   * @param policy what an authenticated peer has sent before the verdict; mostly null
+   * @param aside the policy or the step of an enrolment that an authenticated peer has sent before the verdict; mostly null
    */
   record Taken(
-      @Nullable HandshakeComputation proof, @Nullable PolicyMessage policy) {
-    /** A step without a policy. */
+      @Nullable HandshakeComputation proof, @Nullable WireMessage aside) {
+    /** A step without such a message. */
     public Taken(@Nullable HandshakeComputation proof) {
       this(proof, null);
     }

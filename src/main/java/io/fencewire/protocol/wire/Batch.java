@@ -32,7 +32,7 @@ public final class Batch implements WireMessage {
   /** What a node may publish in a second, in kibibytes; see {@link #cost}. */
   public static final int AUTHOR_KIB_PER_SECOND = 32 * 1024;
 
-  /** The bytes of a certificate: an invitation key, and its signature over the author's key. */
+  /** The bytes of a certificate: an invitation key, and its signature over the author's key. An enroller's also has an {@link Issuer#naming}. */
   public static final int CERTIFICATE_SIZE = PeerId.SIZE + 64;
 
   /** The highest age, in milliseconds. */
@@ -57,7 +57,7 @@ public final class Batch implements WireMessage {
   private final int[] ends;
   private final long age;
   private final VerdictMask verdicts;
-  private final @Nullable PeerId issuer;
+  private final @Nullable Issuer issuer;
 
   private Batch(byte[] bytes, long age) throws WireException {
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
@@ -87,10 +87,15 @@ public final class Batch implements WireMessage {
       in.part(in.u32("length of a message"), "message");
       ends[i] = bytes.length - in.remaining();
     }
-    this.issuer = in.remaining() == CERTIFICATE_SIZE
-        ? PeerId.of(in.part(CERTIFICATE_SIZE, "certificate").array(PeerId.SIZE, "issuer"))
-        : null;
+    this.issuer = in.remaining() >= CERTIFICATE_SIZE ? issuerOf(in) : null;
     in.end();
+  }
+
+  /** Reads a certificate, which ends the input. */
+  public static Issuer issuerOf(ByteReader certificate) throws WireException {
+    PeerId key =
+        PeerId.of(certificate.part(CERTIFICATE_SIZE, "certificate").array(PeerId.SIZE, "issuer"));
+    return certificate.remaining() == 0 ? Issuer.of(key) : Issuer.readNaming(key, certificate);
   }
 
   private Batch(Batch other, byte[] bytes, long age, VerdictMask verdicts) {
@@ -276,8 +281,8 @@ public final class Batch implements WireMessage {
     return ends[ends.length - 1] - begin - ends.length * Integer.BYTES;
   }
 
-  /** The invitation key in its certificate; null if it has none. */
-  public @Nullable PeerId issuer() {
+  /** What its certificate says; null if it has none. */
+  public @Nullable Issuer issuer() {
     return issuer;
   }
 

@@ -140,8 +140,8 @@ public final class FrameDecoder {
     try {
       ByteReader body = new ByteReader(buffer, start + Frame.HEADER, to);
       WireMessage message = Frame.decode(type, body, limits.hasLongerForms());
-      if (message instanceof Batch batch && batch.issuer() == null) {
-        checkPlainBatch(to - start - Integer.BYTES);
+      if (message instanceof Batch batch) {
+        checkBatch(batch.issuer(), to - start - Integer.BYTES);
       }
       advance(to);
       return message;
@@ -152,11 +152,13 @@ public final class FrameDecoder {
   }
 
   /** Released nodes refuse a longer batch, and would close the node that has forwarded it. */
-  private void checkPlainBatch(int length) throws WireException {
-    int max = limits.max(MessageType.BATCH) - Batch.CERTIFICATE_SIZE;
+  private void checkBatch(@Nullable Issuer issuer, int length) throws WireException {
+    int max = limits.max(MessageType.BATCH)
+        - (issuer != null && issuer.isNamed() ? 0 : Issuer.NAMING_BYTES_MAX)
+        - (issuer == null ? Batch.CERTIFICATE_SIZE : 0);
     if (length > max) {
-      throw new WireException(
-          "its length is " + length + "; expected at most " + max + " without a certificate");
+      throw new WireException("its length is " + length + "; expected at most " + max
+          + (issuer == null ? " without a certificate" : ""));
     }
   }
 

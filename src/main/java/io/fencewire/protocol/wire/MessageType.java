@@ -57,7 +57,9 @@ public enum MessageType {
   /** The policy of a private network. */
   POLICY(272, PolicyMessage.class, PolicyMessage::decode),
   /** Whether a hub or a gateway can serve its edge nodes. */
-  UPLINK(273, UplinkStatus.class, UplinkStatus::decode);
+  UPLINK(273, UplinkStatus.class, UplinkStatus::decode),
+  /** A step of an enrolment. */
+  ENROLMENT(274, EnrolmentMessage.class, EnrolmentMessage::decode);
 
   /** Reads the body of a message. */
   private interface Decoder {
@@ -112,7 +114,8 @@ public enum MessageType {
   /** Whether a connection with this extension version has it. */
   public boolean isIn(int extensions) {
     int since = id >= FRAGMENT.id ? 4 : 1;
-    return !isExtension() || extensions >= (this == UPLINK ? UplinkStatus.EXTENSIONS_SINCE : since);
+    return !isExtension()
+        || extensions >= (id >= UPLINK.id ? UplinkStatus.EXTENSIONS_SINCE : since);
   }
 
   /** The type with this id, or null if there is none. */

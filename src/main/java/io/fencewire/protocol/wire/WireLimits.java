@@ -21,7 +21,12 @@ public enum WireLimits implements FrameLimits {
         case VERDICT -> ID + 1 + 1 + 1 + 255 * (1 + 16 + 2);
         case NONCE_PING, NONCE_PONG -> ID + 8;
         case BATCH ->
-          ID + Batch.HEADER_MAX + Integer.BYTES + PRIVATE_BODY_MAX + Batch.CERTIFICATE_SIZE;
+          ID
+              + Batch.HEADER_MAX
+              + Integer.BYTES
+              + PRIVATE_BODY_MAX
+              + Batch.CERTIFICATE_SIZE
+              + Issuer.NAMING_BYTES_MAX;
         case HAVE, GONE -> ID + 2 + LogRange.RANGES_MAX * LogRange.SIZE;
         case WANT -> ID + 1 + 2 + LogRange.RANGES_MAX * LogRange.SIZE;
         case STOP -> ID + 2 + LogRange.RANGES_MAX * (32 + 8);
@@ -35,6 +40,7 @@ public enum WireLimits implements FrameLimits {
         case TOPICS -> ID + TopicFilter.BYTES_MAX;
         case POLICY -> ID + 4 + PolicyMessage.BYTES_MAX;
         case UPLINK -> ID + 3 + UplinkStatus.HUBS_MAX * 32;
+        case ENROLMENT -> ID + 4 + EnrolmentMessage.BYTES_MAX;
       };
     }
   },

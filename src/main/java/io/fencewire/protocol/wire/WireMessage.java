@@ -6,6 +6,7 @@ package io.fencewire.protocol.wire;
  */
 public sealed interface WireMessage
     permits AleoBlockRequest,
+        EnrolmentMessage,
         AleoBlockResponse,
         ChallengeRequest,
         ChallengeResponse,

@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.FileKind;
@@ -80,7 +81,7 @@ final class BlobEntry {
    * @param issuer the invitation key in the batch's certificate
    */
   record Reference(
-      MessageId id, long batch, Bytes digest, @Nullable PeerId issuer) {}
+      MessageId id, long batch, Bytes digest, @Nullable Issuer issuer) {}
 
   final BlobId id;
   final String stem;
@@ -337,8 +338,7 @@ final class BlobEntry {
           .u64(one.batch)
           .u8(one.digest.size())
           .bytes(one.digest);
-      out.u8(one.issuer == null ? 0 : 1)
-          .bytes(one.issuer == null ? new byte[0] : one.issuer.toBytes());
+      Issuer.encode(one.issuer, out);
     }
     return StateFileCodec.finish(out.u64(deliveredMillis)
         .u8((mayHaveBeenPart ? MAY_HAVE_BEEN_PART : 0)
@@ -368,7 +368,7 @@ final class BlobEntry {
           new MessageId(in.log(), in.u64("number of the message")),
           in.u64("number of the batch"),
           in.bytes(in.u8("length of the digest"), "digest"),
-          in.flag("has an issuer") ? readPeer(in) : null));
+          Issuer.decode(in)));
     }
     if (in.remaining() > 0) {
       entry.isPublished = (flags & PUBLISHED) != 0;

@@ -2,6 +2,7 @@ package io.fencewire.service.devices;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -13,7 +14,7 @@ public final class AuthorCollector {
   private Map<PeerId, Sighting> latest = new LinkedHashMap<>();
 
   /** A batch, and when it was published on the monotonic clock. */
-  record Sighting(@Nullable PeerId issuer, String topic, long publishedMillis) {}
+  record Sighting(@Nullable Issuer issuer, String topic, long publishedMillis) {}
 
   public AuthorCollector(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;

@@ -4,6 +4,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.devices.DeviceObservation.Detail;
@@ -107,7 +108,7 @@ final class DeviceCodec {
           .constant(one.kind())
           .u16(observers.indexOf(one.observer()))
           .u64(one.number());
-      writeKey(one.issuer(), out);
+      Issuer.encode(one.issuer(), out);
       out.u64(Math.min(AGE_MAX, Math.max(0, now - one.at())));
       if (one.detail() instanceof Route route) {
         writeKey(route.via(), out);
@@ -134,7 +135,7 @@ final class DeviceCodec {
       Kind kind = in.constant(Kind.values(), "kind of observation");
       int observer = in.u16("observer");
       long number = in.u64("number");
-      PeerId issuer = optionalKey(in);
+      Issuer issuer = Issuer.decode(in);
       long age = in.u64("age");
       if (observer >= observers.size() || age < 0 || age > AGE_MAX) {
         throw new WireException("an observation has observer " + observer + " of "

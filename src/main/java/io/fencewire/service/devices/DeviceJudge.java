@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Observer;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,11 @@ final class DeviceJudge {
     return hubs.stream().allMatch(hub -> hub.phase() == Phase.CURRENT);
   }
 
+  /** Whether this hub has run long enough to have met any other that runs. */
+  boolean hasMetItsHubs() {
+    return now - startedAt > CHANGE_MILLIS;
+  }
+
   /** The devices of the list: those of these rows, and the members of the policy that have none. */
   List<DeviceVerdict> list(List<List<DeviceObservation>> rows) {
     List<DeviceVerdict> listed = new ArrayList<>();
@@ -105,7 +112,10 @@ final class DeviceJudge {
     for (PolicyEntry entry :
         current == null ? List.<PolicyEntry>of() : current.content().entries()) {
       MemberStatus member = entry.member();
-      if (member.isActive() && !hubRoles.contains(member.role()) && seen.add(member.name())) {
+      if (member.isActive()
+          && !Objects.requireNonNull(current).isOfApplicants(entry)
+          && !hubRoles.contains(member.role())
+          && seen.add(member.name())) {
         listed.add(new DeviceVerdict(
             entry.key(),
             null,
@@ -144,7 +154,7 @@ final class DeviceJudge {
   Sweep sweep(List<List<DeviceObservation>> rows, int rowsMax) {
     List<List<DeviceObservation>> expired = new ArrayList<>();
     Map<DeviceVerdict, List<DeviceObservation>> kept = new LinkedHashMap<>();
-    Map<Optional<PeerId>, Integer> sharing = new HashMap<>();
+    Map<Optional<Issuer>, Integer> sharing = new HashMap<>();
     List<DeviceVerdict> verdicts = rows.stream().map(this::judge).toList();
     // Without its last row, a member would be listed as never seen.
     Map<String, Long> lastSeen = new HashMap<>();
@@ -195,7 +205,7 @@ final class DeviceJudge {
     DeviceObservation sign = later(later(connection, circuit), later(message, report));
     long seenAt = until(sign);
     PeerId device = row.get(0).device();
-    PeerId issuer = (sign == null ? row.get(0) : sign).issuer();
+    Issuer issuer = (sign == null ? row.get(0) : sign).issuer();
     boolean isLasting = report != null
         ? ((DeviceReport) report.detail()).isLasting()
         : isPinned(device)

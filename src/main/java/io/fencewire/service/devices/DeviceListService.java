@@ -17,6 +17,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Observer;
@@ -313,7 +314,7 @@ final class DeviceListService implements PeerRecorder.Listener {
   }
 
   /** A device has sent its report on a connection on which it has authenticated. */
-  void reported(PeerId device, @Nullable PeerId issuer, DeviceReport report) {
+  void reported(PeerId device, @Nullable Issuer issuer, DeviceReport report) {
     registry.observe(device, Kind.REPORT, issuer, now(), report);
     routes.checkClaim(device, policy(), now());
   }

@@ -2,6 +2,7 @@ package io.fencewire.service.devices;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ record DeviceObservation(
     Kind kind,
     Observer observer,
     long number,
-    @Nullable PeerId issuer,
+    @Nullable Issuer issuer,
     long at,
     Detail detail,
     long version) {

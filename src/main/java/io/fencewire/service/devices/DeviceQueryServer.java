@@ -9,11 +9,16 @@ import io.fencewire.common.EnumNames;
 import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.EnrolledNode;
+import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.GrantQuery;
 import io.fencewire.policy.MemberPatterns;
+import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.devices.DeviceCodec.Pull;
@@ -111,8 +116,49 @@ final class DeviceQueryServer {
                 answerPeer(from, isHub, request.getBuffer(1, request.length()).toJsonObject()))
             .otherwise(DeviceQueryServer::error)
             .map(JsonObject::toBuffer);
+      case GrantQuery.KIND ->
+        FutureLoops.decode(() -> GrantQuery.decode(Bytes.wrap(request.getBytes())))
+            .compose(query -> grants(from, query));
       default -> Future.failedFuture("a request about devices of kind " + kind + " is unknown");
     });
+  }
+
+  private Future<Buffer> grants(PeerId from, GrantQuery query) {
+    return recorder.issuerOf(from).compose(issuer -> {
+      Policy policy = list.judge().policy().policy();
+      EnrollerEntry enroller = policy == null ? null : policy.enroller(query.enroller());
+      if (policy == null
+          || enroller == null
+          || !policy.member(from, issuer.orElse(null)).equals(Policy.OWNER)) {
+        return Future.failedFuture(
+            "only the owner may list grants, and only of an enroller in this hub's policy");
+      }
+      return FutureLoops.awaitAtMost(vertx, list.refresh(), REFRESH_MILLIS)
+          .compose(waited -> scan((judge, rows) ->
+              Buffer.buffer(query.answer(enroller, grantsIn(rows)).toArray())));
+    });
+  }
+
+  private static Stream<EnrolledNode> grantsIn(List<List<DeviceObservation>> rows) {
+    return rows.stream()
+        .flatMap(List::stream)
+        .flatMap(one -> Stream.ofNullable(one.issuer())
+            .filter(Issuer::isNamed)
+            .map(grant -> new EnrolledNode(one.device(), grant)));
+  }
+
+  /** The highest serial of an enroller that the list has. */
+  private Future<JsonObject> lastGrant(PeerId enroller) {
+    return scan((judge, rows) -> JsonObject.of(
+        "serial",
+        grantsIn(rows)
+            .map(EnrolledNode::grant)
+            .filter(grant -> grant.key().equals(enroller))
+            .mapToLong(Issuer::serial)
+            .max()
+            .orElse(0),
+        "isComplete",
+        judge.knowsAllHubs() && (!judge.hubs().isEmpty() || judge.hasMetItsHubs())));
   }
 
   /** A hub that has just connected may not be among the known ones yet. */
@@ -135,7 +181,7 @@ final class DeviceQueryServer {
       return traces.step(query);
     }
     return (from.equals(list.registry().self().hub())
-            ? Future.succeededFuture(Optional.<PeerId>empty())
+            ? Future.succeededFuture(Optional.<Issuer>empty())
             : recorder.issuerOf(from))
         .compose(issuer -> {
           Authorizer policy = list.judge().policy();
@@ -146,6 +192,14 @@ final class DeviceQueryServer {
                   ? "no member is looked up for an internal topic"
                   : policy.denial(
                       from, issuer.orElse(null), Right.REQUEST, query.getString("topic"));
+            case "lastGrant" -> {
+              EnrollerEntry enroller = policy.policy() == null
+                  ? null
+                  : policy.policy().enroller(PeerId.parse(query.getString("enroller")));
+              yield enroller == null
+                  ? "this hub's policy lacks that enroller"
+                  : policy.denial(from, issuer.orElse(null), Right.HANDLE, enroller.topic());
+            }
             case "devices" ->
               isHub
                   ? null
@@ -167,6 +221,7 @@ final class DeviceQueryServer {
   private Future<JsonObject> execute(JsonObject query, int bytesMax) {
     return switch (query.getString("do")) {
       case "devices" -> devices(new DeviceSelector(query), bytesMax);
+      case "lastGrant" -> lastGrant(PeerId.parse(query.getString("enroller")));
       case "dismiss" -> Future.succeededFuture(dismiss(query.getString("device")));
       case "locate" -> locator.locate(query.getString("member"), query.getString("topic"));
       default -> traces.trace(query);
@@ -300,7 +355,7 @@ final class DeviceQueryServer {
   }
 
   private static String nameOf(PolicyState state, PeerId node, List<DeviceObservation> row) {
-    PeerId issuer = state.issuerOf(node);
+    Issuer issuer = state.issuerOf(node);
     return state
         .current()
         .member(

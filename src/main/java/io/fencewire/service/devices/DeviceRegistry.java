@@ -2,6 +2,7 @@ package io.fencewire.service.devices;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.devices.DeviceCodec.Page;
 import io.fencewire.service.devices.DeviceCodec.Pull;
 import io.fencewire.service.devices.DeviceObservation.Detail;
@@ -36,7 +37,7 @@ final class DeviceRegistry {
   private final Observer self;
   private final int rowsMax;
   private final Map<PeerId, List<DeviceObservation>> rows = new LinkedHashMap<>();
-  private final Map<PeerId, Set<PeerId>> byIssuer = new HashMap<>();
+  private final Map<NameKey, Set<PeerId>> byName = new HashMap<>();
   private final TreeMap<Long, DeviceObservation> changes = new TreeMap<>();
   // The devices whose last message is not among the changes yet.
   private final Set<PeerId> unpublished = new LinkedHashSet<>();
@@ -48,6 +49,15 @@ final class DeviceRegistry {
   private long refused;
   // The changes up to this version are from a file, and too young by a downtime that is unknown.
   private long undatedVersion;
+
+  /** What all certificates of one member have in common. */
+  private record NameKey(PeerId issuer, String name) {
+    static @Nullable NameKey of(DeviceObservation one) {
+      return one.issuer() == null
+          ? null
+          : new NameKey(one.issuer().key(), one.issuer().name());
+    }
+  }
 
   /** The rows at one moment. */
   record Snapshot(List<List<DeviceObservation>> rows, Map<Long, Long> aliveAt, long version) {}
@@ -88,9 +98,9 @@ final class DeviceRegistry {
     return rows.getOrDefault(device, List.of());
   }
 
-  /** The devices that have shown a certificate of this invitation. */
-  Set<PeerId> devicesOf(PeerId issuer) {
-    return byIssuer.getOrDefault(issuer, Set.of());
+  /** The devices that have shown a certificate of this invitation, or of this enroller with this name after its prefix. */
+  Set<PeerId> devicesOf(PeerId issuer, String name) {
+    return byName.getOrDefault(new NameKey(issuer, name), Set.of());
   }
 
   Snapshot snapshot() {
@@ -123,12 +133,12 @@ final class DeviceRegistry {
   }
 
   /** Records what this hub has observed. */
-  void observe(PeerId device, Kind kind, @Nullable PeerId issuer, long at, Detail detail) {
+  void observe(PeerId device, Kind kind, @Nullable Issuer issuer, long at, Detail detail) {
     put(new DeviceObservation(device, kind, self, version + 1, issuer, at, detail, version + 1));
   }
 
   /** Records a batch. A busy device would change its row all the time, so all but its first wait for {@link #publishMessages}. */
-  void observeMessage(PeerId device, @Nullable PeerId issuer, long at, String topic) {
+  void observeMessage(PeerId device, @Nullable Issuer issuer, long at, String topic) {
     List<DeviceObservation> row = row(device);
     if (row.stream().noneMatch(one -> one.kind() == Kind.MESSAGE)) {
       observe(device, Kind.MESSAGE, issuer, at, new LastMessage(topic));
@@ -247,10 +257,10 @@ final class DeviceRegistry {
           unpublished.remove(device);
         }
         changes.remove(old.version());
-        if (old.issuer() != null
-            && after.stream().noneMatch(one -> Objects.equals(one.issuer(), old.issuer()))) {
-          byIssuer.computeIfPresent(
-              old.issuer(), (issuer, all) -> all.remove(device) && all.isEmpty() ? null : all);
+        NameKey name = NameKey.of(old);
+        if (name != null && after.stream().noneMatch(one -> name.equals(NameKey.of(one)))) {
+          byName.computeIfPresent(
+              name, (same, all) -> all.remove(device) && all.isEmpty() ? null : all);
         }
       }
     }
@@ -261,10 +271,9 @@ final class DeviceRegistry {
         } else {
           changes.put(added.version(), added);
         }
-        if (added.issuer() != null) {
-          byIssuer
-              .computeIfAbsent(added.issuer(), none -> new LinkedHashSet<>(2))
-              .add(device);
+        NameKey name = NameKey.of(added);
+        if (name != null) {
+          byName.computeIfAbsent(name, none -> new LinkedHashSet<>(2)).add(device);
         }
       }
     }

@@ -3,6 +3,7 @@ package io.fencewire.service.devices;
 import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DeviceVerdict(
     PeerId device,
-    @Nullable PeerId issuer,
+    @Nullable Issuer issuer,
     MemberStatus member,
     Cause cause,
     boolean isLasting,

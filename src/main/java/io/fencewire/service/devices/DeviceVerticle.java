@@ -146,17 +146,19 @@ public final class DeviceVerticle extends VerticleBase {
   }
 
   private Future<JsonObject> askHub(JsonObject query) {
-    if (!Set.of("devices", "locate").contains(query.getString("do"))) {
+    if (!Set.of("devices", "locate", "lastGrant").contains(query.getString("do"))) {
       return Future.failedFuture(
           "node '" + settings.node() + "' is no hub; ask the admin port of a hub");
     }
     Buffer request =
         Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(query.toBuffer());
     return inTurn(request, query.getLong("millis", QUERY_MILLIS))
-        .map(reply -> reply
-            .orElseThrow(() -> new IllegalStateException(
-                "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
-            .toJsonObject());
+        .map(reply -> reply.isEmpty() && query.getString("do").equals("lastGrant")
+            ? JsonObject.of("isWithoutList", true)
+            : reply
+                .orElseThrow(() -> new IllegalStateException(
+                    "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
+                .toJsonObject());
   }
 
   private Future<Optional<Buffer>> inTurn(Buffer request, long millis) {

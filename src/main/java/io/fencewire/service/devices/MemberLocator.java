@@ -3,6 +3,7 @@ package io.fencewire.service.devices;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.Right;
@@ -12,7 +13,10 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -60,13 +64,25 @@ final class MemberLocator {
         : policy.content().entries().stream()
             .filter(entry -> entry.member().name().equals(member))
             .toList();
-    if (entries.isEmpty()) {
+    List<EnrollerEntry> enrollers = policy == null
+        ? List.of()
+        : policy.enrollers().stream()
+            .filter(enroller -> enroller.covers(member))
+            .toList();
+    if (entries.isEmpty() && enrollers.isEmpty()) {
       return nowhere("the network has no member of that name");
     }
-    if (entries.stream()
-            .mapToLong(entry -> list.registry().devicesOf(entry.key()).size())
-            .sum()
-        > SHARING_MAX) {
+    List<Set<PeerId>> named = Stream.concat(
+            entries.stream()
+                .map(entry -> entry.isInvitation()
+                    ? list.registry().devicesOf(entry.key(), "")
+                    : Set.of(entry.key())),
+            enrollers.stream()
+                .map(enroller -> list.registry()
+                    .devicesOf(
+                        enroller.key(), member.substring(enroller.prefix().length()))))
+        .toList();
+    if (named.stream().mapToLong(Set::size).sum() > SHARING_MAX) {
       return JsonObject.of(
           "error",
           "more than " + SHARING_MAX + " nodes share the name '" + member
@@ -74,10 +90,8 @@ final class MemberLocator {
           "isDenied",
           true);
     }
-    List<List<DeviceObservation>> rows = entries.stream()
-        .flatMap(entry -> entry.isInvitation()
-            ? list.registry().devicesOf(entry.key()).stream()
-            : Stream.of(entry.key()))
+    List<List<DeviceObservation>> rows = named.stream()
+        .flatMap(Set::stream)
         .distinct()
         .map(list.registry()::row)
         .filter(row -> !row.isEmpty())
@@ -88,8 +102,16 @@ final class MemberLocator {
       DeviceVerdict one = judge.judge(row);
       return one.isLasting() && judge.isListed(row, one);
     });
-    List<DeviceVerdict> nodes = rows.stream()
-        .map(judge::judge)
+    List<DeviceVerdict> all = rows.stream().map(judge::judge).toList();
+    Map<PeerId, Integer> generations = new HashMap<>();
+    all.stream()
+        .filter(one -> one.member().isActive())
+        .flatMap(one -> Stream.ofNullable(one.issuer()))
+        .forEach(grant -> generations.merge(grant.key(), grant.generation(), Math::max));
+    List<DeviceVerdict> nodes = all.stream()
+        .filter(one -> one.issuer() == null
+            || one.issuer().generation()
+                >= generations.getOrDefault(one.issuer().key(), 0))
         .filter(one -> !hasLasting || one.isLasting() || sendsNoReports(one, judge.now()))
         .filter(one ->
             one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
@@ -109,9 +131,11 @@ final class MemberLocator {
       return !announced.isEmpty()
           ? found(announced, false)
           : nowhere(
-                  entries.stream().anyMatch(entry -> entry.member().isActive())
-                      ? "no hub has seen it. A node of 0.5.0 behind a gateway is seen with its first message"
-                      : "the owner has suspended or removed it")
+                  !enrollers.isEmpty()
+                      ? "no hub has seen a device of that name, or the owner has removed it"
+                      : entries.stream().anyMatch(entry -> entry.member().isActive())
+                          ? "no hub has seen it. A node of 0.5.0 behind a gateway is seen with its first message"
+                          : "the owner has suspended or removed it")
               .put("isSure", isCurrent && judge.knowsAllHubs());
     }
     DeviceVerdict best = nodes.get(0);

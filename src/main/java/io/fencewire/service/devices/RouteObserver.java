@@ -6,6 +6,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.ReadScope;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.service.devices.DeviceObservation.Ending;
 import io.fencewire.service.devices.DeviceObservation.Kind;
@@ -40,7 +41,7 @@ final class RouteObserver {
 
   /** One LIVE connection, with what its handshake has shown. */
   record Link(
-      PeerConnection connection, @Nullable PeerId issuer, boolean isLasting, boolean isHub) {
+      PeerConnection connection, @Nullable Issuer issuer, boolean isLasting, boolean isHub) {
     private Kind kind() {
       return connection.isRelayed() ? Kind.CIRCUIT : Kind.CONNECTION;
     }
@@ -125,7 +126,7 @@ final class RouteObserver {
         link.route().ended(ending, reason));
   }
 
-  private void begin(PeerId device, Kind kind, @Nullable PeerId issuer, Route route, long now) {
+  private void begin(PeerId device, Kind kind, @Nullable Issuer issuer, Route route, long now) {
     DeviceObservation known = registry.own(device, kind);
     if (known == null || !known.detail().equals(route) || !Objects.equals(known.issuer(), issuer)) {
       registry.observe(
@@ -178,7 +179,7 @@ final class RouteObserver {
     }
     // Anyone can be announced, so a claim makes no row.
     Optional<DeviceObservation> sign = lastSign(device);
-    PeerId issuer = sign.map(DeviceObservation::issuer).orElse(null);
+    Issuer issuer = sign.map(DeviceObservation::issuer).orElse(null);
     Optional<PeerId> gateway = claimants.stream()
         .filter(one -> sign.isPresent() && carries(one, device, issuer, policy))
         .findFirst();
@@ -202,7 +203,7 @@ final class RouteObserver {
 
   /** Whether a gateway's role reads the topics on which a device may publish, or else those that it may read. */
   private boolean carries(
-      PeerId gateway, PeerId device, @Nullable PeerId issuer, Authorizer policy) {
+      PeerId gateway, PeerId device, @Nullable Issuer issuer, Authorizer policy) {
     ReadScope scope = policy.readScope(
         gateway, lastSign(gateway).map(DeviceObservation::issuer).orElse(null));
     if (scope.isAll()) {

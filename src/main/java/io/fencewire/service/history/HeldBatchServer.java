@@ -15,6 +15,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.service.table.TableRegistry;
@@ -60,7 +61,7 @@ final class HeldBatchServer {
   }
 
   /** Never fails. A page without batches is the last, and names the evicted ones as absent. */
-  Future<SyncReply> serve(PeerId peer, @Nullable PeerId issuer, PullRequest request) {
+  Future<SyncReply> serve(PeerId peer, @Nullable Issuer issuer, PullRequest request) {
     PolicyState state = bus.policy();
     if (state == null || !state.current().member(peer, issuer).equals(Policy.OWNER)) {
       return Future.succeededFuture(

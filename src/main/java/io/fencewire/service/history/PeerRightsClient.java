@@ -1,6 +1,7 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.common.BoundedMap;
@@ -10,6 +11,8 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.ReadScope;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -28,11 +31,11 @@ public final class PeerRightsClient {
   /** A node with one certificate. */
   public final class PeerRights {
     private final PeerId peer;
-    private final @Nullable PeerId issuer;
+    private final @Nullable Issuer issuer;
     private @Nullable PolicyVersion version;
     private ReadScope scope = ReadScope.NONE;
 
-    private PeerRights(PeerId peer, @Nullable PeerId issuer) {
+    private PeerRights(PeerId peer, @Nullable Issuer issuer) {
       this.peer = peer;
       this.issuer = issuer;
     }
@@ -41,7 +44,7 @@ public final class PeerRightsClient {
       return peer;
     }
 
-    public @Nullable PeerId issuer() {
+    public @Nullable Issuer issuer() {
       return issuer;
     }
 
@@ -73,14 +76,10 @@ public final class PeerRightsClient {
   /** What this node may read. */
   ReadScope ownScope() {
     PolicyState state = bus.policy();
-    return state == null
-        ? ReadScope.ALL
-        : known
-            .computeIfAbsent(state.self().identity(), self -> of(self, state.issuerOf(self)))
-            .scope();
+    return state == null ? ReadScope.ALL : state.readScope();
   }
 
-  public PeerRights of(PeerId peer, @Nullable PeerId issuer) {
+  public PeerRights of(PeerId peer, @Nullable Issuer issuer) {
     return new PeerRights(peer, issuer);
   }
 
@@ -102,8 +101,9 @@ public final class PeerRightsClient {
             DirectMessage.ISSUER_TOPIC,
             Buffer.buffer(),
             Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
-        .map(key -> {
-          PeerRights found = of(peer, key.length() == 0 ? null : PeerId.of(key.getBytes()));
+        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))))
+        .map(issuer -> {
+          PeerRights found = of(peer, issuer.orElse(null));
           known.put(peer, found);
           return found;
         });

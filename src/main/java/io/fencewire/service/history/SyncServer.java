@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.history.PeerRightsClient.PeerRights;
@@ -163,7 +164,7 @@ final class SyncServer {
     });
   }
 
-  private Future<SyncReply> read(PeerId peer, @Nullable PeerId issuer, SyncRequest request) {
+  private Future<SyncReply> read(PeerId peer, @Nullable Issuer issuer, SyncRequest request) {
     return request instanceof PullRequest pull
             && (PullRequest.HELD_BACK.equals(pull.table())
                 || PullRequest.CLOSED_TABLES.equals(pull.table()))

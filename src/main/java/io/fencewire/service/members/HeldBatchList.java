@@ -13,6 +13,7 @@ import io.fencewire.policy.Manifest;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -105,7 +106,7 @@ final class HeldBatchList {
     holders.keySet().forEach(batch -> evicted.remove(batch.log(), batch.number(), batch.number()));
     long count = evicted.keys().stream()
         .filter(log -> {
-          PeerId issuer = owner.survey().issuerOf(log.author());
+          Issuer issuer = owner.survey().issuerOf(log.author());
           return Stream.concat(Stream.of(issuer), owner.survey().issuersOf(log.author()))
               .anyMatch(one -> isMeant.test(new BatchOrigin(log.author(), one, "")));
         })

@@ -19,10 +19,13 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -40,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +78,7 @@ final class ManifestCollector {
   private final List<Bytes> digests = new ArrayList<>();
   private final Set<PeerId> authors = new LinkedHashSet<>();
   private final Map<PeerId, Set<PeerId>> authorsByIssuer = new HashMap<>();
+  private final Map<PeerId, Issuer> grants = new HashMap<>();
 
   /**
    * Collects the valid batches of some logs.
@@ -91,17 +96,17 @@ final class ManifestCollector {
     this.isValid = isValid;
   }
 
-  /** For the batches that one policy permits, and the next does not. */
-  static ManifestCollector between(OwnerNode owner, Policy before, Policy after) {
-    boolean areInvitationsSame = before.content().roles().equals(after.content().roles())
-        && before.content().entries().stream()
-            .allMatch(one -> !one.isInvitation() || one.member().equals(after.entry(one.key())));
+  /** For the batches that one policy permits, and the next does not. The change is known to concern these enrolled nodes. */
+  static ManifestCollector between(
+      OwnerNode owner, Policy before, Policy after, List<EnrolledNode> enrolled) {
+    boolean sparesOthers = RightLoss.sparesOthers(before, after, enrolled);
+    Set<PeerId> meant = enrolled.stream().map(EnrolledNode::identity).collect(Collectors.toSet());
     return new ManifestCollector(
         owner,
         entry -> {
           PeerId author = entry.log().author();
           // If no invitation loses a right, the logs of a fleet's other devices need no pull.
-          boolean isSpared = areInvitationsSame && !after.lists(author);
+          boolean isSpared = sparesOthers && !after.lists(author) && !meant.contains(author);
           return !isSpared
               && !after.permits(author, null, entry.topic())
               && (!before.lists(author) || before.permits(author, null, entry.topic()));
@@ -153,6 +158,12 @@ final class ManifestCollector {
   /** The authors of the collected batches that carry a certificate of this invitation. */
   Set<PeerId> authors(PeerId invitation) {
     return authorsByIssuer.getOrDefault(invitation, Set.of());
+  }
+
+  /** The enroller's grant in the collected batches of an author; null if they have none. */
+  @Nullable
+  Issuer grantOf(PeerId author) {
+    return grants.get(author);
   }
 
   /** Whether there were more batches than fit. */
@@ -230,11 +241,14 @@ final class ManifestCollector {
       taken.add(LogRange.of(batch));
       digests.add(owner.digest(batch));
       authors.add(batch.log().author());
-      PeerId issuer = batch.issuer();
+      Issuer issuer = batch.issuer();
       if (issuer != null) {
         authorsByIssuer
-            .computeIfAbsent(issuer, none -> new LinkedHashSet<>())
+            .computeIfAbsent(issuer.key(), none -> new LinkedHashSet<>())
             .add(batch.log().author());
+      }
+      if (issuer != null && issuer.isNamed()) {
+        grants.put(batch.log().author(), issuer);
       }
       topics.add(batch.topic());
     }

@@ -113,6 +113,7 @@ final class ManifestEditor {
     known.put(manifest.name(), manifest);
     if (itsTopics != null) {
       topics.put(manifest.name().hash(), itsTopics);
+      draft.setManifestTopics(manifest.name(), itsTopics);
     }
     return manifest.name();
   }

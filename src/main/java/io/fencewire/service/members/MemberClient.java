@@ -55,7 +55,7 @@ record MemberClient(PeerNetwork network) {
                 reply -> FutureLoops.decode(() -> MemberCodec.decodeNodes(ByteReader.of(reply))))
             .map(page -> all.addAll(page)
                 && page.size() == MemberCodec.NODES_PER_PAGE
-                && all.size() < PolicyState.NODES_MAX))
+                && all.size() < 2 * PolicyState.NODES_MAX))
         .map(all);
   }
 
@@ -71,7 +71,7 @@ record MemberClient(PeerNetwork network) {
             .apply(new MemberCodec.Call(MemberCodec.PROFILES, Bytes.EMPTY, all.size()))
             .compose(
                 reply -> FutureLoops.decode(() -> MemberCodec.decodeProfiles(ByteReader.of(reply))))
-            .map(page -> all.addAll(page) && all.size() < PolicyState.NODES_MAX))
+            .map(page -> all.addAll(page) && all.size() < 2 * PolicyState.NODES_MAX))
         .map(all);
   }
 

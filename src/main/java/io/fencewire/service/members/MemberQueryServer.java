@@ -81,7 +81,7 @@ final class MemberQueryServer {
   private byte[] nodePage(List<MemberNode> others, long offset) {
     return MemberCodec.encode(Stream.concat(state.nodes().stream(), others.stream())
         .distinct()
-        .sorted(Comparator.comparing(MemberNode::identity))
+        .sorted(Comparator.comparing(MemberNode::isEnrolled).thenComparing(MemberNode::identity))
         .skip(offset)
         .limit(MemberCodec.NODES_PER_PAGE)
         .toList());

@@ -11,6 +11,7 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -41,11 +42,17 @@ public final class MembershipStore {
   /** The first release that reads a URL among the addresses. */
   private static final int URL_RELEASE = 5;
 
+  /** The first release that reads policy format 3. */
+  private static final int ENROLMENT_RELEASE = 6;
+
   private final DirectoryGuard guard;
-  private final MembershipFile file;
+
   private final PolicyState state;
   private final Set<Manifest.Name> manifests = new HashSet<>();
   private PolicyVersion invitedUnder = PolicyVersion.NONE;
+  private volatile MembershipFile file;
+  private @Nullable MemberCertificate invitationCertificate;
+  private Function<byte[], SigningIdentity> keys = Ed25519Identity::fromSeed;
   private volatile Authorizer saved = Authorizer.OPEN;
   private volatile long savedNodeChanges;
   private volatile long savedHubChanges;
@@ -70,6 +77,19 @@ public final class MembershipStore {
       SigningIdentity node,
       boolean isReplica)
       throws IOException {
+    return open(folder, invitation, issuers, node, isReplica, false);
+  }
+
+  /** The same. If the node {@code applies}, its invitation is an applicant's, and it has no rights until it has stored a grant. */
+  public static @Nullable MembershipStore open(
+      MembershipFolder folder,
+      @Nullable Invitation invitation,
+      Function<byte[], SigningIdentity> issuers,
+      SigningIdentity node,
+      boolean isReplica,
+      boolean applies)
+      throws IOException {
+    MemberCertificate invited = null;
     DirectoryGuard guard = DirectoryGuard.withoutClocks(folder);
     MembershipFile stored = invitation == null
         ? MembershipReader.read(guard)
@@ -81,10 +101,17 @@ public final class MembershipStore {
             + folder + " belongs to network " + stored.network()
             + "; use an invitation of that network, or delete the directory to leave it");
       }
-      MemberCertificate certificate = invitation.seed() == null
+      invited = invitation.seed() == null
           ? MemberCertificate.NONE
           : MemberCertificate.issue(
               invitation.network(), issuers.apply(invitation.seed().toArray()), node);
+      // The image's invitation stays in the configuration. Only a later one replaces a grant.
+      boolean keepsGrant = stored != null
+          && stored.self().isEnrolled()
+          && stored.self().identity().equals(node.peerId())
+          && (applies || !invitation.lowest().isAfter(stored.lowest()));
+      MemberCertificate certificate =
+          stored != null && keepsGrant ? stored.self().certificate() : invited;
       // A stored policy stays in force, also if the invitation is newer.
 
       file = new MembershipFile(
@@ -106,8 +133,14 @@ public final class MembershipStore {
       throw new IOException(folder + " belongs to the node " + stored.self().identity()
           + ", and this one has another key; set network.invitation");
     }
-    MembershipStore store =
-        load(guard, file, invitation == null ? Bytes.EMPTY : invitation.policy(), node::verify);
+    MembershipStore store = load(
+        guard,
+        file,
+        invitation == null ? Bytes.EMPTY : invitation.policy(),
+        node::verify,
+        applies && !file.self().isEnrolled());
+    store.invitationCertificate = invited;
+    store.keys = issuers;
     if (!store.file.with(store.policyBytes()).equals(stored)) {
       store.savePolicy();
     }
@@ -121,7 +154,18 @@ public final class MembershipStore {
   static MembershipStore load(
       DirectoryGuard guard, MembershipFile file, Bytes otherPolicy, SignatureCheck check)
       throws IOException {
+    return load(guard, file, otherPolicy, check, false);
+  }
+
+  private static MembershipStore load(
+      DirectoryGuard guard,
+      MembershipFile file,
+      Bytes otherPolicy,
+      SignatureCheck check,
+      boolean awaitsGrant)
+      throws IOException {
     MembershipStore store = new MembershipStore(guard, file, check);
+    store.state.setApplicant(awaitsGrant ? file.self().certificate() : null);
     for (Bytes policy : List.of(file.policy(), otherPolicy)) {
       try {
         if (policy.size() > 0) {
@@ -159,7 +203,7 @@ public final class MembershipStore {
    * known hubs. It does not block.
    */
   public List<DialTarget> bootstrap() {
-    Policy policy = state.current().policy();
+    Policy policy = state.forHandshake().policy();
     List<DialTarget> given = policy == null || invitedUnder.isAfter(policy.version())
         ? file.addresses()
         : policy.bootstrap(file.addresses());
@@ -178,8 +222,32 @@ public final class MembershipStore {
     return guard;
   }
 
+  /** The certificate of the configured invitation; null without one. An enrolled node applies again with it. */
+  public @Nullable MemberCertificate invitationCertificate() {
+    return invitationCertificate;
+  }
+
+  /** The key pair in the text of an enroller's key. */
+  public SigningIdentity keyOf(Invitation text) {
+    return keys.apply(Objects.requireNonNull(text.seed()).toArray());
+  }
+
+  /** Stores a verified grant, and only then puts it in force. */
+  public synchronized void saveGrant(MemberCertificate certificate) throws IOException {
+    MembershipFile next = new MembershipFile(
+        file.network(),
+        file.addresses(),
+        new MemberNode(file.self().identity(), certificate, file.self().isReplica()),
+        file.lowest(),
+        policyBytes());
+    DirectoryVersion.raise(guard, ENROLMENT_RELEASE);
+    guard.snapshot(MembershipFile.NAME).write(next.encode());
+    file = next;
+    state.enrolled(certificate);
+  }
+
   private Bytes policyBytes() {
-    Policy policy = state.current().policy();
+    Policy policy = state.forHandshake().policy();
     return policy == null ? Bytes.EMPTY : policy.bytes();
   }
 
@@ -209,7 +277,10 @@ public final class MembershipStore {
     if (Invitation.hasUrl(file.addresses())) {
       DirectoryVersion.raise(guard, URL_RELEASE);
     }
-    Policy policy = current.policy();
+    Policy policy = state.awaitsGrant() ? state.forHandshake().policy() : current.policy();
+    if (policy != null && policy.format() > 2) {
+      DirectoryVersion.raise(guard, ENROLMENT_RELEASE);
+    }
     guard
         .snapshot(MembershipFile.NAME)
         .write(file.with(policy == null ? Bytes.EMPTY : policy.bytes()).encode());

@@ -24,9 +24,12 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.SerialSet;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.Future;
@@ -35,7 +38,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +54,9 @@ public final class MembershipVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipVerticle.class);
 
   private static final long TICK_MILLIS = 1_000;
+
+  /** A remembered author takes about a sixteenth of this. */
+  private static final int HEAP_BYTES_PER_AUTHOR = 8_192;
 
   /** Notices to other JVMs and failed saves are repeated after this many ticks. */
   private static final int REPEAT_TICKS = 5;
@@ -111,6 +119,8 @@ public final class MembershipVerticle extends VerticleBase {
     client = new MemberClient(PeerNetwork.of(vertx, node));
     queries = new MemberQueryServer(vertx, bus, state);
     manifests = new ManifestFetcher(vertx, state, client, this::nowMillis);
+    state.growTo((int) Math.min(
+        SerialSet.SERIAL_MAX, RuntimeEnvironment.heapBytes(vertx) / HEAP_BYTES_PER_AUTHOR));
     PolicyRegistry.set(vertx, node, state);
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
     hubs = new HubAnnouncer(vertx, client.network(), state, ownUrl);
@@ -142,7 +152,22 @@ public final class MembershipVerticle extends VerticleBase {
           }
         })
         .completion()
-        .compose(listening -> new PolicyFollower(bus, (network, self) -> state).start());
+        .compose(
+            listening -> new PolicyFollower(bus, (network, self) -> withGrantOf(self)).start());
+  }
+
+  /** Only the JVM that dials applies to an enroller. Its notices are repeated, so a failed write is too. */
+  private PolicyState withGrantOf(MemberNode sibling) {
+    if (state.awaitsGrant() && sibling.isEnrolled() && state.forHandshake().policy() != null) {
+      diskThreads
+          .executeBlocking(() -> {
+            store.saveGrant(sibling.certificate());
+            return null;
+          })
+          .onFailure(problem -> LOG.warn(
+              "{}: can't store the grant of another JVM; retrying: {}", node, problem.toString()));
+    }
+    return state;
   }
 
   @Override
@@ -332,6 +357,16 @@ public final class MembershipVerticle extends VerticleBase {
     }
   }
 
+  /** A gateway fetches the seals that its devices need. */
+  private void wantSeal(Bytes hash) {
+    Policy policy = state.current().policy();
+    (policy == null ? List.<EnrollerEntry>of() : policy.enrollers())
+        .stream()
+            .flatMap(enroller -> Stream.ofNullable(enroller.seal()))
+            .filter(seal -> seal.hash().equals(hash))
+            .forEach(state::wantSeal);
+  }
+
   private byte[] manifestPart(Bytes hash, long offset, int max) {
     return state.current().manifests().values().stream()
         .filter(manifest -> manifest.name().hash().equals(hash))
@@ -351,6 +386,7 @@ public final class MembershipVerticle extends VerticleBase {
             () -> MemberCodec.decodeCall(ByteReader.of(Bytes.wrap(request.body().getBytes()))))
         .compose(call -> {
           if (call.kind() == MemberCodec.MANIFEST) {
+            wantSeal(call.hash());
             return Future.succeededFuture(
                 manifestPart(call.hash(), call.offset(), MemberCodec.MANIFEST_PART_BYTES));
           }

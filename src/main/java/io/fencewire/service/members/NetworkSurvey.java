@@ -14,6 +14,7 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.RightLoss;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -110,7 +111,7 @@ final class NetworkSurvey {
   }
 
   @Nullable
-  PeerId issuerOf(PeerId node) {
+  Issuer issuerOf(PeerId node) {
     MemberNode known = nodes.get(node);
     return known == null ? state.issuerOf(node) : known.certificate().issuer();
   }
@@ -193,7 +194,7 @@ final class NetworkSurvey {
   }
 
   /** The invitations that a node is said to have used. */
-  Stream<PeerId> issuersOf(PeerId node) {
+  Stream<Issuer> issuersOf(PeerId node) {
     return claimsOf(node)
         .flatMap(one -> Stream.ofNullable(one.certificate().issuer()))
         .distinct();
@@ -415,7 +416,8 @@ final class NetworkSurvey {
         .max(Comparator.comparing((MemberNode one) -> isOnline(node)
                 && state.current().member(node, one.certificate().issuer()).isActive())
             .thenComparing(one -> Objects.requireNonNull(sources.get(one)))
-            .thenComparing(one -> positions.getOrDefault(one.certificate().issuer(), -1)))
+            .thenComparing(
+                one -> positions.getOrDefault(Issuer.keyOf(one.certificate().issuer()), -1)))
         .ifPresent(best -> nodes.put(
             node,
             sources.get(best) == Source.NODE

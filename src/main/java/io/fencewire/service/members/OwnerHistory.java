@@ -62,8 +62,8 @@ final class OwnerHistory {
   synchronized void endRemovals(Policy stored) {
     removals
         .keySet()
-        .removeIf(keys ->
-            keys.stream().anyMatch(key -> stored.entry(key).state() != MemberState.SUSPENDED));
+        .removeIf(
+            keys -> keys.stream().anyMatch(key -> stored.stateOf(key) != MemberState.SUSPENDED));
   }
 
   synchronized void add(PolicyVersion version) {

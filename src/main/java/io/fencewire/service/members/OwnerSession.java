@@ -11,6 +11,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -18,6 +19,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.text.Normalizer;
@@ -84,6 +86,11 @@ public final class OwnerSession {
   }
 
   // Commands.
+
+  /** The commands for enrollers and their nodes. */
+  public FleetSession fleet() {
+    return new FleetSession(this, store, options, owner, writer, validity);
+  }
 
   /**
    * A change that takes nothing from any member. It needs no network while the owner has met no
@@ -287,7 +294,8 @@ public final class OwnerSession {
               .recover(problem -> Future.failedFuture(explainRemoval(member, problem)));
         })
         .compose(done -> {
-          MemberStatus fleet = store.policy().entry(node == null ? null : survey.issuerOf(node));
+          MemberStatus fleet =
+              store.policy().entry(node == null ? null : Issuer.keyOf(survey.issuerOf(node)));
           if (fleet.isActive() || fleet.state() == MemberState.SUSPENDED) {
             warn("the invitation of '" + fleet.name()
                 + "' is still open, so this device can join again with a new key. To end it, pin '"
@@ -372,7 +380,10 @@ public final class OwnerSession {
   private Set<MemberState> states(String member, Policy policy) {
     return select(writer.draft(), member).stream()
         .map(one -> policy
-            .entry(policy.entry(one).equals(MemberStatus.UNKNOWN) ? survey.issuerOf(one) : one)
+            .entry(
+                policy.entry(one).equals(MemberStatus.UNKNOWN)
+                    ? Issuer.keyOf(survey.issuerOf(one))
+                    : one)
             .state())
         .collect(Collectors.toSet());
   }
@@ -390,8 +401,20 @@ public final class OwnerSession {
     if (node != null) {
       return batch -> batch.author().equals(node);
     }
+    String name = Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
+    if (policy.enrollers().stream().anyMatch(enroller -> enroller.covers(name))) {
+      // A seal may have made its grant unknown.
+      return batch -> {
+        Issuer grant = batch.issuer();
+        EnrollerEntry enroller = grant == null ? null : policy.enroller(grant.key());
+        return grant != null && enroller != null
+            ? name.equals(enroller.prefix() + grant.name())
+            : policy.entry(batch.author()).name().equals(name);
+      };
+    }
     Set<PeerId> keys = new HashSet<>(keysOf(member, withRemoved));
-    return batch -> keys.contains(policy.lists(batch.author()) ? batch.author() : batch.issuer());
+    return batch ->
+        keys.contains(policy.lists(batch.author()) ? batch.author() : Issuer.keyOf(batch.issuer()));
   }
 
   /** Ends the invitations of these members, and lists the nodes that have used them. */
@@ -407,10 +430,10 @@ public final class OwnerSession {
     };
     Predicate<PeerId> isHub = node -> !survey.isEdge(node);
     Supplier<Future<?>> addMet = () -> survey
-        .verify(node -> survey.issuersOf(node).anyMatch(used::containsKey))
+        .verify(node -> survey.issuersOf(node).map(Issuer::key).anyMatch(used::containsKey))
         .map(done -> {
           for (MemberNode node : survey.nodes()) {
-            Set<PeerId> nodes = used.get(node.certificate().issuer());
+            Set<PeerId> nodes = used.get(Issuer.keyOf(node.certificate().issuer()));
             if (nodes != null) {
               nodes.add(node.identity());
             }
@@ -425,7 +448,7 @@ public final class OwnerSession {
         .compose(done -> {
           // A stored batch also shows that its author has used the invitation.
           ManifestCollector collector =
-              ManifestCollector.between(owner, store.policy(), writer.preview(change));
+              ManifestCollector.between(owner, store.policy(), writer.preview(change), List.of());
           return hubs.readAll(isHub, collector::collect)
               .compose(read -> addMet.get())
               .map(collector);
@@ -442,7 +465,7 @@ public final class OwnerSession {
           poll.silent.putAll(hubs.silent);
           // An author with another invitation must not get its old rights back.
           used.forEach((invitation, nodes) -> collector.authors(invitation).stream()
-              .filter(node -> survey.issuersOf(node).allMatch(invitation::equals))
+              .filter(node -> survey.issuersOf(node).allMatch(Issuer.of(invitation)::equals))
               .forEach(nodes::add));
           used.values().forEach(nodes -> nodes.removeIf(store.policy()::lists));
           List<String> unused = used.entrySet().stream()
@@ -581,7 +604,7 @@ public final class OwnerSession {
   }
 
   /** Ends a change that is in force. Unless it is forced, it fails if a carrier was not read. */
-  private Future<OwnerReport> finishChange(String done) {
+  Future<OwnerReport> finishChange(String done) {
     return finish().map(report -> {
       if (poll.isComplete()) {
         return report;
@@ -616,7 +639,7 @@ public final class OwnerSession {
         });
   }
 
-  private Future<OwnerReport> finish() {
+  Future<OwnerReport> finish() {
     if (state.lastFork() != null) {
       warn(
           "a node claims policy " + state.lastFork()

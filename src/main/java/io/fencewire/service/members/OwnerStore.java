@@ -127,9 +127,13 @@ public final class OwnerStore {
 
   /** Remembers nodes. New ones never push out known ones, which may be replicas that are off. */
   void saveNodes(Collection<MemberNode> nodes) throws IOException {
-    Set<PeerId> known = nodes().stream().map(MemberNode::identity).collect(Collectors.toSet());
+    Set<PeerId> known = nodes().stream()
+        .filter(node -> !node.isEnrolled())
+        .map(MemberNode::identity)
+        .collect(Collectors.toSet());
     for (MemberNode node : nodes) {
-      if (known.contains(node.identity())
+      if (node.isEnrolled()
+          || known.contains(node.identity())
           || (known.size() < PolicyState.NODES_MAX && known.add(node.identity()))) {
         membership.state().met(node);
       }

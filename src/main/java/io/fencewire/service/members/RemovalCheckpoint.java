@@ -27,10 +27,10 @@ final class RemovalCheckpoint {
     this.store = store;
     this.options = options;
     keys = entries.stream()
-        .filter(key -> store.policy().entry(key).state() != MemberState.REMOVED)
+        .filter(key -> store.policy().stateOf(key) != MemberState.REMOVED)
         .toList();
     wasSuspended =
-        keys.stream().anyMatch(key -> store.policy().entry(key).state() == MemberState.SUSPENDED);
+        keys.stream().anyMatch(key -> store.policy().stateOf(key) == MemberState.SUSPENDED);
     isFirst = store.history().beginRemoval(keys);
   }
 

@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
@@ -133,15 +134,34 @@ final class ValidityGuard {
    */
   Future<Void> narrow(
       UnaryOperator<PolicyEditor> change, @Nullable PolicyEditor fence, @Nullable String removed) {
+    return narrow(
+        change,
+        fence,
+        removed == null ? null : writer.draft().select(removed, survey::issuerOf),
+        List.of());
+  }
+
+  /**
+   * The same.
+   *
+   * @param removed the keys of the entries or the serials, if the change is their removal
+   * @param enrolled the nodes of those serials
+   */
+  Future<Void> narrow(
+      UnaryOperator<PolicyEditor> change,
+      @Nullable PolicyEditor fence,
+      @Nullable List<PeerId> removed,
+      List<EnrolledNode> enrolled) {
     boolean isRemoval = removed != null;
     Policy before = store.policy();
     Policy after = writer.preview(change);
-    RightLoss loss = new RightLoss(store.policy(), after, survey::issuerOf, survey::hasRejoined);
+    RightLoss loss =
+        new RightLoss(store.policy(), after, survey::issuerOf, survey::hasRejoined, enrolled);
     if (loss.isEmpty()) {
       return writer.publish(change.apply(writer.draft()), List.of());
     }
     Predicate<PeerId> isCarrier = node -> survey.mayCarry(node, loss);
-    ManifestCollector collector = ManifestCollector.between(owner, store.policy(), after);
+    ManifestCollector collector = ManifestCollector.between(owner, store.policy(), after, enrolled);
     LetterCollector letters = new LetterCollector(
         owner,
         claim -> claim.origin().isPermittedBy(before) && !claim.origin().isPermittedBy(after));
@@ -149,8 +169,7 @@ final class ValidityGuard {
     Supplier<List<Bytes>> collected = () -> letters.manifestWith(collector.digests());
     RemovalCheckpoint checkpoint = removed == null || fence == null
         ? null
-        : new RemovalCheckpoint(
-            vertx, store, writer.draft().select(removed, survey::issuerOf), options);
+        : new RemovalCheckpoint(vertx, store, removed, options);
     Future<Void> found = poll.find(isCarrier)
         .compose(done -> checkpoint == null
             ? Future.succeededFuture()
@@ -199,11 +218,12 @@ final class ValidityGuard {
     Policy after = draft.sign(key);
     boolean areAuthorsGone = collector.authors().stream()
         .allMatch(node -> after.entry(node).state() == MemberState.REMOVED
+            || after.member(node, collector.grantOf(node)).state() == MemberState.REMOVED
             || (!after.lists(node)
                 && survey.wasMet(node)
                 && survey
                     .issuersOf(node)
-                    .allMatch(issuer -> after.entry(issuer).state() == MemberState.REMOVED)));
+                    .allMatch(issuer -> after.entry(issuer.key()).state() == MemberState.REMOVED)));
     return keep(
         draft,
         collector.digests(),

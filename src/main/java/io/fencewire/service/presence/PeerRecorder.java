@@ -2,6 +2,7 @@ package io.fencewire.service.presence;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage;
@@ -13,6 +14,8 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -64,7 +67,7 @@ public final class PeerRecorder {
    * @param isReplica whether a member says that it has a directory. False if another JVM holds the connection
    */
   public record RecordedPeer(
-      PeerConnection connection, @Nullable PeerId issuer, boolean isOwner, boolean isReplica) {}
+      PeerConnection connection, @Nullable Issuer issuer, boolean isOwner, boolean isReplica) {}
 
   /** It is called on the context on which it was added. */
   public interface Listener {
@@ -195,13 +198,13 @@ public final class PeerRecorder {
   }
 
   /** The invitation key of a connected peer. If another JVM holds the connection, its server knows the certificate. */
-  public Future<Optional<PeerId>> issuerOf(PeerId peer) {
+  public Future<Optional<Issuer>> issuerOf(PeerId peer) {
     PolicyState policy = bus.policy();
     if (policy == null || (!bus.isClustered() && policy.hasMet(peer))) {
       return Future.succeededFuture(Optional.ofNullable(policy).map(state -> state.issuerOf(peer)));
     }
     return network
         .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), ISSUER_TIMEOUT)
-        .map(key -> key.length() == 0 ? Optional.empty() : Optional.of(PeerId.of(key.getBytes())));
+        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
   }
 }

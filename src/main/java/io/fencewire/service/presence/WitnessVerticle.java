@@ -15,6 +15,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.PresenceReport;
 import io.fencewire.protocol.wire.WireException;
@@ -61,7 +62,7 @@ public final class WitnessVerticle extends VerticleBase implements PeerRecorder.
   private Map<ConnectionToken, Integer> greetings = new HashMap<>();
   private final PeerRecorder recorder;
   // The invitation keys of the nodes in the ledger, by which a removal is noticed.
-  private final Map<PeerId, Optional<PeerId>> issuers =
+  private final Map<PeerId, Optional<Issuer>> issuers =
       new BoundedMap<>(PresenceReport.NODES_MAX, true);
   private @Nullable Set<PeerId> connected;
   private @Nullable Throwable failure;

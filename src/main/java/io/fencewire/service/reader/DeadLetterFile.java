@@ -4,10 +4,10 @@ import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.AppendFile;
@@ -104,16 +104,15 @@ final class DeadLetterFile {
   }
 
   private static Letter.Proof decodeProof(ByteReader in) throws WireException {
-    PeerId issuer = in.flag("has issuer") ? PeerId.of(in.array(PeerId.SIZE, "issuer")) : null;
+    Issuer issuer = Issuer.decode(in);
     return new Letter.Proof(Bytes.wrap(in.array(in.remaining(), "digest")), issuer);
   }
 
   /** It is too short for a letter, so the third release skips it. */
   private static ByteWriter encodeProof(Letter.Key key, Letter.Proof proof) {
-    PeerId issuer = proof.issuer();
+    Issuer issuer = proof.issuer();
     ByteWriter record = new ByteWriter(OVERHEAD).u8(PROOF).u64(key.origin()).u64(key.serial());
-    return (issuer == null ? record.u8(0) : record.u8(1).bytes(issuer.toBytes()))
-        .bytes(proof.digest());
+    return Issuer.encode(issuer, record).bytes(proof.digest());
   }
 
   /** Removals come first: a new letter of the same message must not meet the old one. */

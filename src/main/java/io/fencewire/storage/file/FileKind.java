@@ -71,6 +71,12 @@ public enum FileKind {
       "fwdevice",
       Layout.RECORDS,
       "devices that only this hub has seen are missing from its list until they connect again"),
+  /** An enroller's codes and grants. */
+  LEDGER(
+      "[0-9a-f]{64}\\.ledger",
+      "fwledger",
+      Layout.RECORDS,
+      "its enroller grants no further name; retire it, and add another"),
   /** A reader's offsets. */
   OFFSETS(
       "[0-9a-f]{32}\\.reader",

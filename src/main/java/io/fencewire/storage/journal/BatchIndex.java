@@ -5,6 +5,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class BatchIndex {
   }
 
   /** The void batches of one log, and what their author's right depends on. */
-  record HiddenLog(String topic, Set<@Nullable PeerId> issuers, RangeSet numbers) {}
+  record HiddenLog(String topic, Set<@Nullable Issuer> issuers, RangeSet numbers) {}
 
   private final @Nullable PeerId self;
   private final BiConsumer<LogId, LogFloor> raiseFloor;
@@ -334,7 +335,7 @@ final class BatchIndex {
   // Void batches.
 
   /** These batches of one log, in their order, have left the index as {@link Removal#VOID}. */
-  synchronized void voided(List<VoidRange> ranges, Set<@Nullable PeerId> issuers) {
+  synchronized void voided(List<VoidRange> ranges, Set<@Nullable Issuer> issuers) {
     boolean isFirst = voided.isEmpty();
     for (VoidRange range : ranges) {
       HiddenLog one = hidden.computeIfAbsent(

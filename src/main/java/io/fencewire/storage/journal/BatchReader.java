@@ -3,9 +3,9 @@ package io.fencewire.storage.journal;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchIndex.Removal;
@@ -162,7 +162,7 @@ final class BatchReader {
           extent == null ? null : store.entries(log, extent, extent.from(), extent.to());
       List<VoidRange> ranges = new ArrayList<>();
       RangeSet numbers = new RangeSet();
-      Set<@Nullable PeerId> issuers = new LinkedHashSet<>();
+      Set<@Nullable Issuer> issuers = new LinkedHashSet<>();
       IndexEntry damaged =
           readRecords(file, segment, entries == null ? List.of() : entries, (batch, entry) -> {
             if (authorizer.isVoid(batch)) {

@@ -8,6 +8,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public final class LogIndex {
   private long keptEnd;
   private long endPublishedAt = Long.MAX_VALUE;
   private long endTime;
-  private @Nullable PeerId issuer;
+  private @Nullable Issuer issuer;
   private boolean isIssuerKnown;
 
   // What the replicas have.
@@ -129,7 +130,7 @@ public final class LogIndex {
   }
 
   /** This key has certified the author of the highest batch; null if none has. */
-  void issuerKnown(@Nullable PeerId key) {
+  void issuerKnown(@Nullable Issuer key) {
     issuer = key;
     isIssuerKnown = true;
   }

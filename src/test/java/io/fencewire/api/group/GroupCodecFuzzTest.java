@@ -26,6 +26,7 @@ import io.fencewire.protocol.wire.GroupMessage.Joined;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
@@ -72,7 +73,11 @@ class GroupCodecFuzzTest {
             .toList(),
         random.nextBoolean()
             ? Map.of()
-            : Map.of(PeerId.of(new byte[PeerId.SIZE]), PeerId.parse("ab".repeat(PeerId.SIZE))));
+            : Map.of(
+                PeerId.of(new byte[PeerId.SIZE]),
+                random.nextBoolean()
+                    ? Issuer.of(PeerId.parse("ab".repeat(PeerId.SIZE)))
+                    : new Issuer(PeerId.parse("ab".repeat(PeerId.SIZE)), 7, 1, "north/1")));
   }
 
   private static Bytes damage(Bytes bytes, Random random) {
@@ -141,7 +146,7 @@ class GroupCodecFuzzTest {
         new Letter.Status(Letter.Reason.LATE, "zu spät", 6, true),
         -7L,
         "orders.a",
-        new Letter.Proof(Bytes.parse("0102"), author));
+        new Letter.Proof(Bytes.parse("0102"), Issuer.of(author)));
     ReaderMessage.ReaderProgress state = new ReaderMessage.ReaderProgress(
         "orders",
         "g",

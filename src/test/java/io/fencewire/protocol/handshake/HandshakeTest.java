@@ -158,11 +158,10 @@ class HandshakeTest {
     Set<MessageType> tried = EnumSet.noneOf(MessageType.class);
     for (Way way : WAYS) {
       for (WireMessage message : messagesOfEveryType()) {
-        boolean isAllowedPolicy =
-            message.type() == MessageType.POLICY && way.wanted() == MessageType.VERDICT;
+        boolean isAllowedAside = isAside(message) && way.wanted() == MessageType.VERDICT;
         if (message.type() != way.wanted()
             && message.type() != MessageType.DISCONNECT
-            && !isAllowedPolicy) {
+            && !isAllowedAside) {
           assertFails(along(way), message, CloseReason.PROTOCOL_VIOLATION, CloseOrigin.SERVER);
           tried.add(message.type());
         }
@@ -198,11 +197,16 @@ class HandshakeTest {
     assertThat(responder.isComplete()).isFalse();
   }
 
+  /** The handshake passes these on, and the server decides whether they are in turn. */
+  private static boolean isAside(WireMessage message) {
+    return message.type() == MessageType.POLICY || message.type() == MessageType.ENROLMENT;
+  }
+
   @Test
-  void aCompleteResponderTakesOnlyAPolicyOrADisconnect() throws Exception {
+  void aCompleteResponderTakesOnlyAPolicyAStepOfAnEnrolmentOrADisconnect() throws Exception {
     Handshake responder = along(new Way(false, 2, MessageType.VERDICT));
     for (WireMessage message : messagesOfEveryType()) {
-      if (message.type() != MessageType.POLICY && message.type() != MessageType.DISCONNECT) {
+      if (!isAside(message) && message.type() != MessageType.DISCONNECT) {
         assertThat(catchThrowableOfType(HandshakeException.class, () -> tell(responder, message))
                 .reason())
             .isEqualTo(CloseReason.PROTOCOL_VIOLATION);

@@ -103,7 +103,7 @@ class FrameDecoderTest {
     "01000000, a length of 1",
     "020000000d00, the message id 13",
     "02000000ff00, the message id 255",
-    "020000001201, the message id 274",
+    "020000001301, the message id 275",
     "02000000ffff, the message id 65535",
     "0a0000000000, BLOCK_REQUEST was found",
     "0c0000000100, BLOCK_RESPONSE was found",

@@ -206,7 +206,8 @@ record Golden(WireMessage message, Bytes bytes) {
             new TopicFilter(List.of("b", "a"), List.of("c.")),
             "0d000000 0f01 0200 0161 0162 0100 02632e"),
         of(new PolicyMessage(Bytes.parse("010203")), "09000000 1001 03000000 010203"),
-        of(new UplinkStatus(true, false, List.of()), "05000000 1101 01 00 00"));
+        of(new UplinkStatus(true, false, List.of()), "05000000 1101 01 00 00"),
+        of(new EnrolmentMessage(Bytes.parse("0102")), "08000000 1201 02000000 0102"));
   }
 
   private static Golden of(WireMessage message, String... digits) {

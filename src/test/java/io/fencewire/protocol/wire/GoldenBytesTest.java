@@ -55,7 +55,7 @@ class GoldenBytesTest {
   void everyIdBelongsToOneTypeAndNoOtherIdToAny() {
     for (int id = -1; id < 0x10000; id++) {
       MessageType type = MessageType.ofId(id);
-      boolean known = (id >= 0 && id <= 12) || (id >= 256 && id <= 273);
+      boolean known = (id >= 0 && id <= 12) || (id >= 256 && id <= 274);
       assertThat(type != null).as("id %d", id).isEqualTo(known);
       assertThat(type == null ? id : type.id()).isEqualTo(id);
       assertThat(type != null && type.isExtension()).isEqualTo(known && id >= 256);

@@ -66,6 +66,7 @@ public final class RandomMessages {
             Stream.generate(() -> PeerId.of(bytes(PeerId.SIZE).unwrap()))
                 .limit(random.nextInt(UplinkStatus.HUBS_MAX + 1))
                 .toList());
+      case ENROLMENT -> new EnrolmentMessage(upTo(500));
       case POLICY -> new PolicyMessage(bytes(1 + random.nextInt(500)));
     };
   }

@@ -33,7 +33,7 @@ class WireLimitsTest {
     "VERDICT, 4850, 0",
     "NONCE_PING, 10, 0",
     "NONCE_PONG, 10, 0",
-    "BATCH, 131564, 0",
+    "BATCH, 131607, 0",
     "HAVE, 57348, 0",
     "WANT, 57349, 0",
     "STOP, 40964, 0",
@@ -46,6 +46,7 @@ class WireLimitsTest {
     "STREAM_RESET, 11, 0",
     "POLICY, 131078, 0",
     "UPLINK, 261, 0",
+    "ENROLMENT, 4102, 0",
   })
   void eachProfileHasALimitForEachType(MessageType type, int inPrivate, int inAleo) {
     assertThat(WireLimits.PRIVATE.max(type)).isEqualTo(inPrivate);
@@ -104,9 +105,14 @@ class WireLimitsTest {
             1,
             "é".repeat(127) + "e",
             List.of(body),
-            zeros(Batch.CERTIFICATE_SIZE),
+            Bytes.wrap(new ByteWriter(139)
+                .bytes(zeros(Batch.CERTIFICATE_SIZE))
+                .bytes(new Issuer(Batches.LOG.author(), 1, 1, "n".repeat(Issuer.NAME_BYTES_MAX))
+                    .naming())
+                .toArray()),
             digest -> Bytes.wrap(new byte[64])),
         new PolicyMessage(body),
+        new EnrolmentMessage(Bytes.wrap(new byte[EnrolmentMessage.BYTES_MAX])),
         new UplinkStatus(
             true,
             true,

@@ -10,6 +10,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.FileKind;
@@ -62,7 +63,7 @@ class BlobCodecFuzzTest {
   static Stream<byte[]> seeds() {
     MessageId message = new MessageId(new LogId(AUTHOR, 1), 1);
     BlobEntry entry = new BlobEntry(ID);
-    entry.add(new BlobEntry.Reference(message, 1, ID.root(), AUTHOR));
+    entry.add(new BlobEntry.Reference(message, 1, ID.root(), Issuer.of(AUTHOR)));
     byte[] file = entry.encode();
     return Stream.of(
             BlobCodec.encode(new BlobRequest.AskStatus(ID, BlobRequest.Purpose.SHARE, 0, 9, 3)),

@@ -23,6 +23,7 @@ import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.devices.DeviceCodec.Page;
 import io.fencewire.service.devices.DeviceCodec.Pull;
@@ -216,9 +217,9 @@ class DeviceRegistryTest {
 
   @Test
   void atTheLimitTheNodesOfASharedInvitationAreEvictedFirst() {
-    hub.observe(DEVICE, Kind.REPORT, id(50), 0, LASTING);
+    hub.observe(DEVICE, Kind.REPORT, Issuer.of(id(50)), 0, LASTING);
     IntStream.range(1_000, 1_100)
-        .forEach(node -> hub.observe(id(node), Kind.REPORT, id(51), node, LASTING));
+        .forEach(node -> hub.observe(id(node), Kind.REPORT, Issuer.of(id(51)), node, LASTING));
     List<List<DeviceObservation>> evicted =
         judge(hub, HOUR).sweep(hub.snapshot().rows(), 64).evicted();
     assertThat(evicted).hasSize(39).noneMatch(row -> row.get(0).device().equals(DEVICE));
@@ -310,7 +311,7 @@ class DeviceRegistryTest {
   void aDamagedPageIsRefusedOrCanBeMergedAndSentOn() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
-    hub.observe(DEVICE, Kind.REPORT, id(9), 0, LASTING);
+    hub.observe(DEVICE, Kind.REPORT, Issuer.of(id(9)), 0, LASTING);
     hub.observe(DEVICE, Kind.CLAIM, null, 0, Route.open(GATEWAY, false, false));
     hub.observeMessage(id(3), null, 0, "orders");
     Pull all = new Pull(9, 0, false, Map.of());
@@ -344,8 +345,8 @@ class DeviceRegistryTest {
   @Test
   void theLatestRowOfAMemberDoesNotExpire() {
     PolicyState state = stateWith(first -> first.add(id(50), true, "till", "member"));
-    hub.observeMessage(id(102), id(50), 0, "orders");
-    hub.observeMessage(DEVICE, id(50), HOUR, "orders");
+    hub.observeMessage(id(102), Issuer.of(id(50)), 0, "orders");
+    hub.observeMessage(DEVICE, Issuer.of(id(50)), HOUR, "orders");
 
     DeviceJudge judge =
         new DeviceJudge(hub.self(), 0, List.of(), Map.of(), state.current(), List.of(), 100 * HOUR);

@@ -13,6 +13,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireException;
 import java.util.HashMap;
@@ -30,7 +31,8 @@ class ManifestEditorTest {
   void aThousandRemovalsFitAndKeepTheirBatches() throws WireException {
     for (int i = 0; i < 1_000; i++) {
       draft.setState(
-          draft.select(PolicySamples.id(i).toString(), node -> PolicySamples.FLEET.peerId()),
+          draft.select(
+              PolicySamples.id(i).toString(), node -> Issuer.of(PolicySamples.FLEET.peerId())),
           MemberState.REMOVED);
       assertThat(editor.add(List.of(PolicySamples.digest(i)), ORDERS)).isOne();
     }

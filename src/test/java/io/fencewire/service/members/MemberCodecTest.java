@@ -21,6 +21,7 @@ import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import java.io.IOException;
@@ -109,7 +110,8 @@ class MemberCodecTest {
     List<LetterClaim> all = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       all.add(new LetterClaim(
-          new BatchOrigin(PolicySamples.id(1), i % 2 == 0 ? null : PolicySamples.id(2), "gebühr"),
+          new BatchOrigin(
+              PolicySamples.id(1), i % 2 == 0 ? null : Issuer.of(PolicySamples.id(2)), "gebühr"),
           PolicySamples.digest(i)));
     }
     List<LetterClaim> first = MemberCodec.decodeLetters(

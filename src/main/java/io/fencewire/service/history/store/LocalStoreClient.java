@@ -10,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public final class LocalStoreClient {
 
   /** Serves another node. */
   public Future<SyncReply> serve(
-      PeerId peer, @Nullable PeerId issuer, SyncMessage.SyncRequest request) {
+      PeerId peer, @Nullable Issuer issuer, SyncMessage.SyncRequest request) {
     return ask(new ServeRequest(new ReplicaAddress(peer, ""), issuer, request)).onSuccess(reply -> {
       if (reply instanceof PullReply pull) {
         pull.batches().forEach(one -> given += one.batch().size());

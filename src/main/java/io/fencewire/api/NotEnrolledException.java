@@ -1,0 +1,16 @@
+package io.fencewire.api;
+
+/** The node has no name yet, or its enroller has refused it. See {@link Membership#enrolled}. */
+public final class NotEnrolledException extends IllegalStateException implements FencewireFailure {
+  private static final long serialVersionUID = 1;
+
+  NotEnrolledException(String message) {
+    super(message);
+  }
+
+  /** True, because nothing was published. */
+  @Override
+  public boolean isRetrySafe() {
+    return true;
+  }
+}

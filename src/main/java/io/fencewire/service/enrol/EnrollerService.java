@@ -1,0 +1,312 @@
+package io.fencewire.service.enrol;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.EnrolledNode;
+import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.EnrolmentAnswer;
+import io.fencewire.policy.EnrolmentAnswer.Outcome;
+import io.fencewire.policy.EnrolmentApplication;
+import io.fencewire.policy.EnrolmentCode;
+import io.fencewire.policy.GrantQuery;
+import io.fencewire.policy.MemberCertificate;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.Right;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
+import io.fencewire.storage.journal.DiskJournal;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The node's enroller: it answers applications, makes codes, and lists its grants for the owner. To be used on one context. */
+final class EnrollerService {
+  private static final Logger LOG = LoggerFactory.getLogger(EnrollerService.class);
+
+  /** The application's callback has this long. A later decision is dropped, and the device applies again. */
+  private static final long CALLBACK_MILLIS = 6_000;
+
+  /** The limit of the undecided applications that one member has forwarded. */
+  private static final int FORWARDED_MAX = 64;
+
+  private static final int UNDECIDED_MAX = 1_024;
+  private static final long AUDIT_MILLIS = 10_000;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final PolicyState state;
+  private final SigningIdentity key;
+  private final RandomGenerator random;
+  private final EnrolmentLedger ledger;
+  private final LedgerFile file;
+  private final Map<PeerId, Future<EnrolmentAnswer>> undecided = new HashMap<>();
+  private final Map<PeerId, Integer> forwarded = new HashMap<>();
+  private Future<?> handler = Future.failedFuture("it has no handler yet");
+  private Future<?> auditing = Future.succeededFuture();
+  private boolean isAudited;
+  private String auditProblem = "no hub has answered yet";
+  // Why the ledger can't be trusted any more; empty if it can.
+  private String defect = "";
+
+  EnrollerService(
+      Vertx vertx,
+      NodeBus bus,
+      PolicyState state,
+      SigningIdentity key,
+      DiskJournal journal,
+      RandomGenerator random) {
+    this.vertx = vertx;
+    this.bus = bus;
+    this.state = state;
+    this.key = key;
+    this.random = random;
+    this.ledger = new EnrolmentLedger(key.peerId());
+    this.file = new LedgerFile(vertx, journal, key.peerId(), ledger);
+  }
+
+  Future<?> start() {
+    return file.load().onSuccess(isWhole -> {
+      if (!isWhole) {
+        stopGranting("its ledger " + file.name() + " is damaged");
+      }
+    });
+  }
+
+  private void stopGranting(String why) {
+    defect = why + ", so it could repeat a serial or a code. Retire it, and add another enroller";
+    LOG.error(
+        "{}: this node's enroller grants no further name: {}", bus.addresses().node(), defect);
+  }
+
+  private @Nullable EnrollerEntry entry() {
+    Policy policy = state.current().policy();
+    return policy == null ? null : policy.enroller(key.peerId());
+  }
+
+  /** Call it each second. Until hubs with a complete list have confirmed the ledger, it asks them again. */
+  void tick(boolean isAuditDue) {
+    EnrollerEntry entry = entry();
+    if (entry == null || state.denial(Right.HANDLE, entry.topic()) != null) {
+      return;
+    }
+    if (handler.failed()) {
+      handler = PeerNetwork.of(vertx, bus.addresses().node()).handle(entry.topic(), this::answer);
+    }
+    if (auditing.isComplete()
+        && defect.isEmpty()
+        && !entry.isRetired()
+        && (isAuditDue || !isAudited)) {
+      auditing = audit();
+    }
+  }
+
+  /** A grant that the hubs know, and the ledger does not, shows that the ledger was lost or restored, or that somebody else has the key. */
+  private Future<?> audit() {
+    return new JsonBus(vertx, bus)
+        .askNear(
+            bus.addresses().devices(),
+            JsonObject.of(
+                "do", "lastGrant", "enroller", key.peerId().toString(), "millis", AUDIT_MILLIS / 2),
+            AUDIT_MILLIS)
+        .otherwise(problem -> JsonObject.of("error", String.valueOf(problem.getMessage())))
+        .onSuccess(reply -> {
+          if (reply.getLong("serial", 0L) > ledger.serials()) {
+            stopGranting("a hub knows its serial " + reply.getLong("serial")
+                + ", and its ledger ends at " + ledger.serials()
+                + ". The ledger was lost or restored, or another machine has its key");
+          }
+          // An enroller that has worked before goes on while one hub is down.
+          isAudited |= reply.getBoolean("isWithoutList", false)
+              || (reply.containsKey("serial")
+                  && (reply.getBoolean("isComplete") || ledger.serials() > 0));
+          auditProblem = reply.getString("error", "a hub does not answer");
+        });
+  }
+
+  /** Why it can't grant a name now; empty if it can. */
+  String obstacle() {
+    EnrollerEntry entry = entry();
+    if (entry == null) {
+      return "this node's policy does not list the enroller of network.enrollerKey";
+    }
+    String why = entry.isRetired()
+        ? "the owner has retired it"
+        : state.denial(Right.HANDLE, entry.topic()) != null
+            ? "only an active node of the role '" + entry.hostRole() + "' may answer for it"
+            : !defect.isEmpty()
+                ? defect
+                : isAudited
+                    ? ""
+                    : "it has yet to compare its ledger with the hubs' device list: "
+                        + auditProblem;
+    return why.isEmpty() ? "" : "enroller '" + entry.name() + "' can't enrol, because " + why;
+  }
+
+  private Future<Buffer> answer(PeerRequest request) {
+    Bytes body = Bytes.wrap(request.body().getBytes());
+    if (body.size() > 0 && request.body().getByte(0) != EnrolmentApplication.KIND) {
+      return state.isOwner(request.from())
+          ? listGrants(body)
+          : Future.failedFuture("only the owner may ask for this");
+    }
+    PeerId from = request.from();
+    if (forwarded.getOrDefault(from, 0) >= FORWARDED_MAX || undecided.size() >= UNDECIDED_MAX) {
+      return Future.succeededFuture(
+          Buffer.buffer(EnrolmentAnswer.unreached("the enroller is busy").toArray()));
+    }
+    forwarded.merge(from, 1, Integer::sum);
+    return vertx
+        .executeBlocking(() -> verify(body), false)
+        .compose(application -> decideOnce(application)
+            .compose(answer ->
+                vertx.executeBlocking(() -> answer.sign(state.network(), application, key), false)))
+        .map(signed -> Buffer.buffer(signed.toArray()))
+        .andThen(end ->
+            forwarded.computeIfPresent(from, (same, count) -> count == 1 ? null : count - 1));
+  }
+
+  private EnrolmentApplication verify(Bytes body) throws WireException {
+    EnrolmentApplication application = EnrolmentApplication.decode(body);
+    if (!application.enroller().equals(key.peerId())
+        || !application.isAuthentic(state.network(), key::verify)) {
+      throw new WireException(
+          "the application is for another enroller, or its device has not signed it");
+    }
+    return application;
+  }
+
+  /** A device applies through each of its hubs at once. */
+  private Future<EnrolmentAnswer> decideOnce(EnrolmentApplication application) {
+    Future<EnrolmentAnswer> known = undecided.get(application.device());
+    if (known != null) {
+      return known;
+    }
+    Future<EnrolmentAnswer> answer = decide(application);
+    undecided.put(application.device(), answer);
+    return answer.andThen(end -> undecided.remove(application.device()));
+  }
+
+  private Future<EnrolmentAnswer> decide(EnrolmentApplication application) {
+    EnrolledNode earlier = ledger.grantOf(application.device());
+    if (earlier != null) {
+      return granted(earlier);
+    }
+    if (!obstacle().isEmpty()) {
+      return Future.succeededFuture(EnrolmentAnswer.of(Outcome.DEFERRED, obstacle()));
+    }
+    if (application.hasCode()) {
+      return grant(entry -> ledger.redeem(
+          entry, application, RuntimeEnvironment.of(vertx).wallMillis().getAsLong()));
+    }
+    return new JsonBus(vertx, bus)
+        .askNear(
+            bus.addresses().enrolmentApprover(),
+            JsonObject.of(
+                "peer",
+                application.device().toString(),
+                "data",
+                application.data().toArray()),
+            CALLBACK_MILLIS)
+        .otherwise(problem -> JsonObject.of(
+            "outcome",
+            "deferred",
+            "text",
+            NodeBus.isAbsence(problem)
+                ? "it takes only codes, until an application approves devices"
+                : "its application has not decided"))
+        .compose(decision -> switch (decision.getString("outcome")) {
+          case "approved", "replacing" ->
+            grant(entry -> ledger.approve(
+                entry,
+                application.device(),
+                decision.getString("text"),
+                decision.getString("outcome").equals("replacing")));
+          default ->
+            Future.succeededFuture(EnrolmentAnswer.of(
+                decision.getString("outcome").equals("refused")
+                    ? Outcome.REFUSED
+                    : Outcome.DEFERRED,
+                decision.getString("text")));
+        });
+  }
+
+  private interface GrantStep {
+    EnrolledNode apply(EnrollerEntry entry) throws RefusalException;
+  }
+
+  private Future<EnrolmentAnswer> grant(GrantStep step) {
+    if (!obstacle().isEmpty()) { // it may have come during the callback
+      return Future.succeededFuture(EnrolmentAnswer.of(Outcome.DEFERRED, obstacle()));
+    }
+    EnrollerEntry entry = Objects.requireNonNull(entry());
+    try {
+      EnrolledNode node = step.apply(entry);
+      LOG.info(
+          "{}: enroller '{}' grants the name '{}{}' to {}, with serial {}",
+          bus.addresses().node(),
+          entry.name(),
+          entry.prefix(),
+          node.grant().name(),
+          node.identity(),
+          node.grant().serial());
+      return granted(node);
+    } catch (RefusalException refusal) {
+      return Future.succeededFuture(
+          EnrolmentAnswer.of(Outcome.REFUSED, String.valueOf(refusal.getMessage())));
+    }
+  }
+
+  /** A failed write also shows in the node's health. */
+  private Future<EnrolmentAnswer> granted(EnrolledNode node) {
+    return file.save()
+        .compose(saved -> vertx.executeBlocking(
+            () -> new EnrolmentAnswer(
+                Outcome.GRANTED,
+                MemberCertificate.grant(state.network(), key, node.grant(), node.identity())),
+            false))
+        .otherwise(problem -> EnrolmentAnswer.of(Outcome.DEFERRED, "it can't write its ledger"));
+  }
+
+  private Future<Buffer> listGrants(Bytes request) {
+    return FutureLoops.decode(() -> GrantQuery.decode(request)).map(query -> {
+      EnrollerEntry entry = Objects.requireNonNull(entry());
+      return Buffer.buffer(
+          query.answer(entry, ledger.grantsAfter(query.afterSerial()).stream()).toArray());
+    });
+  }
+
+  /** Runs a command of the node's applications, which asks for codes. */
+  Future<JsonObject> createCodes(JsonObject command) {
+    if (!obstacle().isEmpty()) {
+      return Future.failedFuture(new IllegalStateException(obstacle()));
+    }
+
+    List<EnrolmentCode> codes = ledger.createCodes(
+        Objects.requireNonNull(entry()),
+        command.getJsonArray("names").stream().map(String.class::cast).toList(),
+        RuntimeEnvironment.of(vertx).wallMillis().getAsLong() + command.getLong("lifetimeMillis"),
+        command.getBoolean("replaces"),
+        random);
+    return file.save()
+        .map(saved -> JsonObject.of(
+            "codes", new JsonArray(codes.stream().map(EnrolmentCode::encode).toList())));
+  }
+}

@@ -1,0 +1,173 @@
+package io.fencewire.service.enrol;
+
+import io.fencewire.bus.DiskExecutor;
+import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.EnrolmentAnswer;
+import io.fencewire.policy.EnrolmentAnswer.Outcome;
+import io.fencewire.policy.EnrolmentApplication;
+import io.fencewire.policy.EnrolmentSettings;
+import io.fencewire.policy.MemberCertificate;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
+import io.fencewire.service.members.MembershipStore;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The device's side of an enrolment. The node's dials are its attempts. To be used on one context. */
+final class EnrolmentClient {
+  private static final Logger LOG = LoggerFactory.getLogger(EnrolmentClient.class);
+
+  /** A node that its peers refuse applies again at most this often, because a seal may have omitted it. */
+  private static final long AGAIN_MILLIS = 600_000;
+
+  private final Vertx vertx;
+  private final String node;
+  private final MembershipStore store;
+  private final PolicyState state;
+  private final SigningIdentity identity;
+  private final EnrolmentSettings settings;
+  private final long nonce;
+  private @Nullable EnrolmentApplication application;
+  private Future<?> saving = Future.succeededFuture();
+  private String problem = "no hub or gateway has answered yet";
+  // The enroller's last answer, if that was a refusal.
+  private String refusal = "";
+  private long notAgainBefore = Long.MIN_VALUE;
+
+  EnrolmentClient(
+      Vertx vertx,
+      String node,
+      MembershipStore store,
+      SigningIdentity identity,
+      EnrolmentSettings settings,
+      long nonce) {
+    this.vertx = vertx;
+    this.node = node;
+    this.store = store;
+    this.state = store.state();
+    this.identity = identity;
+    this.settings = settings;
+    this.nonce = nonce;
+  }
+
+  /** Why the node has no grant; empty if it does not apply. */
+  String finding() {
+    return state.applicant() == null ? "" : "this node is not enrolled: " + problem;
+  }
+
+  /** The reason, if the enroller's last answer was a refusal; else empty. */
+  String refusal() {
+    return state.applicant() == null ? "" : refusal;
+  }
+
+  private void report(String latest) {
+    if (!latest.equals(problem)) {
+      LOG.warn("{}: this node is not enrolled, and keeps applying: {}", node, latest);
+    }
+    problem = latest;
+  }
+
+  /** A hub has refused this node. It may have missed the policy with a seal, which an applicant gets. */
+  void refusedByPeer(long nowMillis) {
+    if (settings.applies() && state.applicant() == null && nowMillis >= notAgainBefore) {
+      notAgainBefore = nowMillis + AGAIN_MILLIS;
+      state.setApplicant(store.invitationCertificate());
+    }
+  }
+
+  /** A peer has invited an application. The result is empty if there is none to send. */
+  Future<Bytes> apply() {
+    Policy policy = state.forHandshake().policy();
+    if (state.applicant() == null || policy == null) {
+      if (!state.self().isEnrolled()) {
+        report("its invitation only permits to apply; set network.enrolCode or network.enrollers");
+      }
+      return Future.succeededFuture(Bytes.EMPTY);
+    }
+    EnrollerEntry own =
+        policy.enrollerOf(identity.peerId(), state.self().certificate().issuer());
+    EnrollerEntry enroller = settings.choose(policy);
+    Issuer grant = state.self().certificate().issuer();
+    if (own != null
+        && (own.seal() == null
+            || enroller == null
+            || !own.member(Objects.requireNonNull(grant)).isActive())) {
+      state.setApplicant(null); // it is suspended or removed, or no other enroller is open to it
+      return Future.succeededFuture(Bytes.EMPTY);
+    }
+    if (enroller == null) {
+      report("policy " + policy.version() + " lacks "
+          + (settings.enrollers().isEmpty()
+              ? "the enroller of its code"
+              : "the enrollers " + settings.enrollers())
+          + ", or the owner has retired that");
+      return Future.succeededFuture(Bytes.EMPTY);
+    }
+    if (application != null && application.enroller().equals(enroller.key())) {
+      return Future.succeededFuture(application.encode());
+    }
+    return vertx
+        .executeBlocking(
+            () -> EnrolmentApplication.sign(
+                state.network(),
+                identity,
+                enroller.key(),
+                nonce,
+                settings.hasCodeOf(enroller) ? settings.code() : null,
+                settings.data()),
+            false)
+        .map(signed -> {
+          application = signed;
+          return signed.encode();
+        });
+  }
+
+  /** Takes an answer. It never fails, because the next dial repeats the application. */
+  Future<?> answered(Bytes bytes) {
+    EnrolmentApplication sent = application;
+    if (sent == null || state.applicant() == null) {
+      return Future.succeededFuture();
+    }
+    return vertx
+        .executeBlocking(
+            () -> EnrolmentAnswer.decode(state.network(), sent, bytes, identity::verify), false)
+        .compose(answer -> {
+          if (answer.outcome() != Outcome.UNREACHED) {
+            refusal = answer.outcome() == Outcome.REFUSED
+                ? "its enroller has refused it: " + answer.reason()
+                : "";
+          }
+          switch (answer.outcome()) {
+            case GRANTED -> {
+              return accept(answer.content());
+            }
+            case REFUSED -> report(refusal);
+            case DEFERRED -> report("its enroller has deferred it: " + answer.reason());
+            case UNREACHED -> report("its enroller was not reached: " + answer.reason());
+          }
+          return Future.succeededFuture();
+        })
+        .otherwise(failure -> {
+          report("it can't verify or store the answer: " + failure.getMessage());
+          return null;
+        });
+  }
+
+  private Future<Void> accept(Bytes grant) {
+    Future<Void> saved = saving.transform(earlier -> state.applicant() == null
+        ? Future.succeededFuture()
+        : new DiskExecutor(vertx).executeBlocking(() -> {
+          store.saveGrant(MemberCertificate.accept(state.network(), grant, identity));
+          return null;
+        }));
+    saving = saved;
+    return saved;
+  }
+}

@@ -1,0 +1,121 @@
+package io.fencewire.service.enrol;
+
+import static io.fencewire.policy.PolicySamples.NETWORK;
+import static io.fencewire.policy.PolicySamples.id;
+import static io.fencewire.policy.PolicySamples.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.policy.EnrolledNode;
+import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.EnrolmentApplication;
+import io.fencewire.policy.EnrolmentCode;
+import io.fencewire.policy.SerialSet;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** The codes and grants of an enroller, and what a crash after any record leaves of them. */
+class EnrolmentLedgerTest {
+  private static final EnrollerEntry NORTH = new EnrollerEntry(
+      id(1),
+      "north",
+      "station",
+      "hub",
+      "acme/",
+      2,
+      100_000,
+      false,
+      null,
+      SerialSet.NONE,
+      SerialSet.NONE);
+
+  private final EnrolmentLedger ledger = new EnrolmentLedger(NORTH.key());
+
+  private static EnrolmentApplication application(int device, EnrolmentCode code) {
+    return EnrolmentApplication.sign(NETWORK, key(device), NORTH.key(), 0, code, Bytes.EMPTY);
+  }
+
+  private static EnrolmentLedger restored(List<byte[]> records) throws WireException {
+    EnrolmentLedger restored = new EnrolmentLedger(NORTH.key());
+    for (byte[] record : records) {
+      restored.restore(new ByteReader(record, 0, record.length));
+    }
+    return restored;
+  }
+
+  private EnrolmentCode code(String name, boolean replaces) {
+    return ledger
+        .createCodes(
+            NORTH, List.of(name), 1_000, replaces, new Random(ledger.unsaved().size()))
+        .get(0);
+  }
+
+  @Test
+  void aCodeEnrolsOneKeyAlsoAfterARestart() throws Exception {
+    EnrolmentCode code = code("acme/a", false);
+    EnrolledNode first = ledger.redeem(NORTH, application(10, code), 0);
+    EnrolmentLedger restarted = restored(ledger.unsaved());
+    assertThat(restarted.grantOf(first.identity())).isEqualTo(first);
+    assertThatThrownBy(() -> restarted.redeem(NORTH, application(11, code), 0))
+        .hasMessageContaining("another key has used this code");
+    assertThat(restored(ledger.unsaved().subList(0, 1))
+            .redeem(NORTH, application(11, code), 0)
+            .grant())
+        .isEqualTo(first.grant());
+  }
+
+  @Test
+  void aProofIsWorthNothingForAnotherKey() {
+    EnrolmentApplication heard = application(10, code("acme/a", false));
+    EnrolmentApplication replayed = new EnrolmentApplication(
+        NORTH.key(), id(11), 0, heard.codeIndex(), heard.proof(), Bytes.EMPTY, Bytes.EMPTY);
+    assertThatThrownBy(() -> ledger.redeem(NORTH, replayed, 0))
+        .hasMessage("it has not made this code");
+  }
+
+  @Test
+  void aReplacementCodeGivesTheNextGenerationOnce() throws RefusalException {
+    ledger.approve(NORTH, id(10), "acme/a", false);
+    assertThatThrownBy(() -> ledger.approve(NORTH, id(11), "acme/a", false))
+        .hasMessageContaining("is in use");
+    EnrolmentCode code = code("acme/a", true);
+    assertThat(ledger.redeem(NORTH, application(11, code), 999).grant())
+        .isEqualTo(new Issuer(NORTH.key(), 2, 2, "a"));
+    assertThatThrownBy(() -> ledger.redeem(NORTH, application(12, code), 999))
+        .hasMessageContaining("another key has used this code");
+  }
+
+  @Test
+  void ifOneNameIsRefusedNoCodeIsMade() {
+    assertThatThrownBy(() -> ledger.createCodes(
+            NORTH, List.of("acme/a", "acme/" + "b".repeat(37)), 1, false, new Random(1)))
+        .hasMessageContaining("has 37 bytes after 'acme/'");
+    assertThat(ledger.unsaved()).isEmpty();
+  }
+
+  @Test
+  void aLedgerWithoutOneOfItsRecordsIsNotRead() throws RefusalException {
+    ledger.approve(NORTH, id(10), "acme/a", false);
+    ledger.approve(NORTH, id(11), "acme/b", false);
+    assertThatThrownBy(() -> restored(ledger.unsaved().subList(1, 2)))
+        .isInstanceOf(WireException.class);
+  }
+
+  @Test
+  void itGrantsAHundredThousandNamesAndNoMoreThanItsLimit() throws Exception {
+    for (int device = 0; device < 100_000; device++) {
+      ledger.approve(NORTH, id(device), "acme/" + device, false);
+    }
+    assertThatThrownBy(() -> ledger.approve(NORTH, id(-1), "acme/last", false))
+        .hasMessageContaining("limit of 100000 grants");
+    assertThat(restored(ledger.unsaved()).grantsAfter(99_999))
+        .containsExactly(
+            new EnrolledNode(id(99_999), new Issuer(NORTH.key(), 100_000, 1, "99999")));
+  }
+}
