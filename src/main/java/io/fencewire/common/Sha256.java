@@ -1,7 +1,10 @@
 package io.fencewire.common;
 
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** The hash that names networks, sessions and messages. */
 public final class Sha256 {
@@ -10,6 +13,17 @@ public final class Sha256 {
   /** The hash of these bytes. */
   public static byte[] of(byte[] bytes) {
     return begin().digest(bytes);
+  }
+
+  /** The HMAC of a message under a secret key. */
+  public static byte[] hmac(byte[] key, byte[] message) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+      return mac.doFinal(message);
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("every JDK has HMAC-SHA256", missing);
+    }
   }
 
   /** A hash to which bytes are added part by part. */

@@ -6,11 +6,8 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A one-time code, with which one device gets one name. Its text is a secret.
@@ -108,13 +105,7 @@ public record EnrolmentCode(int tag, int index, Bytes secret) {
 
   /** Shows that the holder of a secret wants this node enrolled. It is worth nothing for another node. */
   public static Bytes proof(Bytes secret, PeerId node) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(secret.toArray(), mac.getAlgorithm()));
-      return Bytes.wrap(mac.doFinal(node.toBytes()));
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("every JDK has HMAC-SHA256", missing);
-    }
+    return Bytes.wrap(Sha256.hmac(secret.toArray(), node.toBytes()));
   }
 
   /** Without the secret. */

@@ -30,6 +30,7 @@ final class AcceptanceSuite {
       ReaderCases.class,
       FileCases.class,
       NetworkCases.class,
+      EnrolmentCases.class,
       AdminCases.class,
       AleoCases.class);
 

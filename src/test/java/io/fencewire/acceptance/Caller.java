@@ -67,6 +67,11 @@ final class Caller implements AutoCloseable {
     return network;
   }
 
+  /** A caller of another node, or from another JVM, whose commands count like those of this one. */
+  Caller at(Place other) {
+    return new Caller(fleet, other, onCommand);
+  }
+
   /** The identity of the node that it calls. */
   PeerId identity() {
     return place.identity();

@@ -20,6 +20,7 @@ enum Feature {
   GROUPS("consumer groups"),
   SECOND_HUB("a second hub, and the drain of a hub"),
   MEMBERS("private networks"),
+  ENROLMENT("enrolment: an enroller in one JVM of the node"),
   BRIDGE("the event-bus bridge"),
   TOOLS("the admin port: REST, metrics, dashboard and doctor"),
   TOKENS("scoped tokens"),

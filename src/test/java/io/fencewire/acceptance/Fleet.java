@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,15 @@ final class Fleet implements AutoCloseable {
   }
 
   List<Node> start(String name, KeyFormat format, Function<Integer, FencewireOptions> options) {
+    return start(name, format, options, jvm -> {});
+  }
+
+  /** {@code onStart} gets each JVM that has started, also if a later one fails. */
+  List<Node> start(
+      String name,
+      KeyFormat format,
+      Function<Integer, FencewireOptions> options,
+      Consumer<Node> onStart) {
     Path key = directory.resolve(name + ".key");
     try {
       KeyFile.make(key, format, new SecureRandom());
@@ -160,6 +170,7 @@ final class Fleet implements AutoCloseable {
       parts.add(await(Fencewire.start(
           jvms.get(jvm), own.set("components", new JsonArray(layout.components(jvm))))));
       started.push(parts.get(jvm));
+      onStart.accept(parts.get(jvm));
     }
     return parts;
   }

@@ -175,4 +175,9 @@ final class RemoteNode {
   Future<Buffer> requestMember(String member, String topic, DirectRequestOptions options) {
     return node.network().requestMember(member, topic, Buffer.buffer(), options);
   }
+
+  /** The name that it has, or gets from its enroller. */
+  String enrolledName() {
+    return await(network.membership().enrolled()).name();
+  }
 }

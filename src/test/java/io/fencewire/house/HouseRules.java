@@ -373,7 +373,7 @@ final class HouseRules {
       room(
           "service.members",
           "EnrolledNodeFinder FleetSession HubAnnouncer HubMonitor ManifestCollector ManifestFetcher MemberClient MemberQueryServer MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
-      room("service.enrol", "EnrollerService EnrolmentClient LedgerFile"),
+      room("service.enrol", "EnrollerService EnrolmentClient LedgerFile SingleJvmGuard"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room(

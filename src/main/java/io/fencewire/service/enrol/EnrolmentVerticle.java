@@ -80,7 +80,14 @@ public final class EnrolmentVerticle extends VerticleBase {
     network = PeerNetwork.of(vertx, node);
     client = new EnrolmentClient(vertx, node, store, identity, settings, random.nextLong());
     removeHealthCheck = bus.health().add(HealthRegistry.Subject.ENROLMENT, this::finding);
-    return startEnroller()
+    return (settings.applies()
+            ? SingleJvmGuard.claim(
+                bus,
+                "applicant",
+                "another JVM of node '" + node
+                    + "' has network.enrolCode or network.enrollers too. A node that enrols runs in one JVM; invite a clustered node by its name")
+            : Future.<Void>succeededFuture())
+        .compose(alone -> startEnroller())
         .compose(started -> Future.all(
             bus.listen(bus.addresses().enrolment(bus.jvm()), EnrolmentStep.class, this::takeStep)
                 .completion(),
@@ -100,21 +107,27 @@ public final class EnrolmentVerticle extends VerticleBase {
     }
     EnrollerService service =
         new EnrollerService(vertx, bus, store.state(), store.keyOf(key), journal, random);
-    return service.start().compose(loaded -> {
-      enroller = service;
-      service.tick(true);
-      vertx.setPeriodic(1_000, timer -> service.tick(++ticks % AUDIT_TICKS == 0));
-      return bus.listenInJson(
-              bus.addresses().enroller(),
-              message -> bus.call(() -> service.createCodes((JsonObject) message.body()))
-                  .otherwise(problem -> JsonObject.of(
-                      "error",
-                      String.valueOf(problem.getMessage()),
-                      "isArgument",
-                      problem instanceof IllegalArgumentException))
-                  .onSuccess(message::reply))
-          .completion();
-    });
+    return SingleJvmGuard.claim(
+            bus,
+            store.keyOf(key).peerId().toString(),
+            "another JVM of node '" + node
+                + "' has this network.enrollerKey too. Each would keep a ledger of its own, so set the key in one JVM only")
+        .compose(alone -> service.start())
+        .compose(loaded -> {
+          enroller = service;
+          service.tick(true);
+          vertx.setPeriodic(1_000, timer -> service.tick(++ticks % AUDIT_TICKS == 0));
+          return bus.listenInJson(
+                  bus.addresses().enroller(),
+                  message -> bus.call(() -> service.createCodes((JsonObject) message.body()))
+                      .otherwise(problem -> JsonObject.of(
+                          "error",
+                          String.valueOf(problem.getMessage()),
+                          "isArgument",
+                          problem instanceof IllegalArgumentException))
+                      .onSuccess(message::reply))
+              .completion();
+        });
   }
 
   @Override
