@@ -31,6 +31,7 @@ record Frame(int id, byte[] body) {
   static final int REQUEST = 264;
   static final int REPLY = 265;
   static final int POLICY = 272;
+  static final int ENROLMENT = 274;
 
   private static final int LARGEST = 1 << 18;
 

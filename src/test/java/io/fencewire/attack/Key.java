@@ -46,6 +46,7 @@ final class Key {
   private @Nullable SSLContext tls;
   private byte[] network = Stranger.NETWORK;
   private byte @Nullable [] credentials;
+  private int extensions = 2;
 
   private Key(KeyPair pair, @Nullable String until) {
     byte[] encoded = pair.getPublic().getEncoded();
@@ -70,16 +71,21 @@ final class Key {
 
   /** The same key, which shows these credentials in that private network. */
   Key in(byte[] privateNetwork, byte[] shown) {
+    return in(privateNetwork, shown, 4);
+  }
+
+  /** The same with this extension version. */
+  Key in(byte[] privateNetwork, byte[] shown, int version) {
     Key member = new Key(pair, until);
     member.network = privateNetwork;
     member.credentials = shown;
+    member.extensions = version;
     return member;
   }
 
   /** The genesis field of its handshakes. */
   byte[] genesis() {
-    ByteBuffer field =
-        ByteBuffer.allocate(280).put(network).put((byte) (credentials == null ? 2 : 4));
+    ByteBuffer field = ByteBuffer.allocate(280).put(network).put((byte) extensions);
     return credentials == null ? field.array() : field.put(36, credentials).array();
   }
 

@@ -33,17 +33,22 @@ final class Owner {
 
   /** The invitation of the attacked node, with version 1 of the policy. */
   String invitation() {
+    return secret("fwinv1", staff, policy(1, ACTIVE));
+  }
+
+  /** The text of a secret key, in the format of an invitation. */
+  String secret(String prefix, Key secret, byte[] policy) {
     byte[] fields = bytes(out -> out.put(root.id())
         .put(text(NAME))
         .put((byte) 1)
-        .put(staff.seed())
+        .put(secret.seed())
         .putInt(1)
         .putInt(1)
         .put((byte) 0)
-        .put(policy(1, ACTIVE)));
+        .put(policy));
     CRC32C checksum = new CRC32C();
     checksum.update(fields);
-    return "fwinv1"
+    return prefix
         + Base64.getUrlEncoder()
             .withoutPadding()
             .encodeToString(bytes(out -> out.putShort((short) fields.length)
@@ -77,9 +82,14 @@ final class Owner {
 
   /** A policy of epoch 1, whose owner key is certified by one key, and which another signs. */
   byte[] signed(Key certifier, Key named, Key signer, byte[] content) {
+    return signed(1, certifier, named, signer, content);
+  }
+
+  /** The same in this format. */
+  byte[] signed(int format, Key certifier, Key named, Key signer, byte[] content) {
     byte[] owner = bytes(out -> out.putInt(1).put(named.id()));
-    byte[] fields = bytes(
-        out -> out.put((byte) 1).put(owner).put(sign(certifier, "owner", owner)).put(content));
+    byte[] fields = bytes(out ->
+        out.put((byte) format).put(owner).put(sign(certifier, "owner", owner)).put(content));
     return bytes(out -> out.put(fields).put(sign(signer, "policy", fields)));
   }
 
@@ -145,7 +155,7 @@ final class Owner {
     return batch(author, fields, fields);
   }
 
-  private byte[] sign(Key signer, String label, byte[] fields) {
+  byte[] sign(Key signer, String label, byte[] fields) {
     return signer.sign(
         Stranger.sha256(("fencewire " + label + " 1\n").getBytes(UTF_8), network, fields));
   }

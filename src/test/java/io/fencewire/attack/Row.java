@@ -71,11 +71,16 @@ final class Row {
 
   /** The node joins this private network, and so does the healthy peer. */
   Row in(Owner owner) {
+    return in(owner.invitation(), owner.member(Key.draw(), owner.staff));
+  }
+
+  /** The same with this invitation of the node, and this key of the healthy peer. */
+  Row in(String invitation, Key member) {
     try {
       Path folder = Files.createDirectories(LOGS.resolve(id));
-      healthyKey = owner.member(Key.draw(), owner.staff);
+      healthyKey = member;
       return with(
-          "network.invitation=" + owner.invitation(),
+          "network.invitation=" + invitation,
           "network.folder=" + Files.createTempDirectory(folder, "network"),
           "admin.tokenFile=" + folder.resolve(Node.TOKEN_FILE));
     } catch (IOException problem) {

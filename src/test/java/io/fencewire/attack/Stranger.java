@@ -173,6 +173,28 @@ final class Stranger implements AutoCloseable {
     return shakeHands();
   }
 
+  /** The handshake of an applicant, up to the node's invitation to apply. Returns whether that has come. */
+  boolean awaitInvitationToApply() throws IOException {
+    send(hello(NO_ADDRESS));
+    Frame response = next();
+    if (response == null || response.id() != Frame.CHALLENGE_RESPONSE) {
+      return false;
+    }
+    Frame request = next();
+    if (request == null || request.id() != Frame.CHALLENGE_REQUEST) {
+      return false;
+    }
+    send(response(request));
+    for (Frame frame = next(); frame != null; frame = next()) {
+      Row.expect(
+          frame.id() != Frame.VERDICT || code(frame) != ACCEPTED, "an applicant was admitted");
+      if (frame.id() == Frame.ENROLMENT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the node has sent its policy in the handshake. */
   boolean hasGotPolicy() {
     return hasGotPolicy;

@@ -407,7 +407,7 @@ public final class OwnerSession {
       return batch -> {
         Issuer grant = batch.issuer();
         EnrollerEntry enroller = grant == null ? null : policy.enroller(grant.key());
-        return grant != null && enroller != null
+        return (grant != null && enroller != null)
             ? name.equals(enroller.prefix() + grant.name())
             : policy.entry(batch.author()).name().equals(name);
       };
