@@ -27,6 +27,7 @@ public final class FleetFixture implements AutoCloseable {
   public final List<Node> hubs = new ArrayList<>();
 
   private final Path folder;
+  private final List<String> invitations;
   private final List<Integer> ports = List.of(PortAllocator.reserve(), PortAllocator.reserve());
 
   public FleetFixture(Path folder) {
@@ -44,8 +45,15 @@ public final class FleetFixture implements AutoCloseable {
         .addHandle("groups/*")
         .addRead("orders/*")));
     String second = await(owner.invite("hub-2", "hub"));
-    hubs.add(startHub(0, first));
-    hubs.add(startHub(1, second));
+    invitations = List.of(first, second);
+    restartHubs();
+  }
+
+  /** Stops both hubs, if they run, and starts them. */
+  public void restartHubs() {
+    hubs.forEach(hub -> await(hub.close()));
+    hubs.clear();
+    IntStream.range(0, 2).forEach(index -> hubs.add(startHub(index, invitations.get(index))));
   }
 
   private Node startHub(int index, String invitation) {
@@ -59,7 +67,7 @@ public final class FleetFixture implements AutoCloseable {
                     JsonObject.of("name", "billing", "topic", "orders/*", "hubRole", "hub")))));
   }
 
-  private FencewireOptions options(String name, Preset preset, String invitation) {
+  public FencewireOptions options(String name, Preset preset, String invitation) {
     return new FencewireOptions()
         .setName(name)
         .setPreset(preset)
@@ -71,9 +79,9 @@ public final class FleetFixture implements AutoCloseable {
 
   /** Invites members, and returns the options of their nodes. */
   public List<FencewireOptions> invite(String role, List<String> names) {
-    List<String> invitations = await(owner.with(new OwnerOptions()).inviteAll(names, role));
+    List<String> texts = await(owner.with(new OwnerOptions()).inviteAll(names, role));
     return IntStream.range(0, names.size())
-        .mapToObj(i -> options(names.get(i), Preset.DEVICE, invitations.get(i)))
+        .mapToObj(i -> options(names.get(i), Preset.DEVICE, texts.get(i)))
         .toList();
   }
 

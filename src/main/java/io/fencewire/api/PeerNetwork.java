@@ -369,7 +369,7 @@ public final class PeerNetwork {
 
   /** Administers the dead letters and the offsets of a durable reader. */
   public ReaderAdmin reader(String topic, String name) {
-    return new ReaderAdmin(topic, readers.admin(topic, name));
+    return new ReaderAdmin(bus, topic, readers.admin(topic, name));
   }
 
   /** Lists this node's durable readers, running or not. */

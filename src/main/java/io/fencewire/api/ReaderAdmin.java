@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.bus.DeadLetterFilter;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.Done;
@@ -29,19 +32,24 @@ public final class ReaderAdmin {
   private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
   private final String topic;
+  private final NodeBus bus;
   private final Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node;
   private volatile int skippedBySeek;
 
-  ReaderAdmin(String topic, Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node) {
+  ReaderAdmin(
+      NodeBus bus, String topic, Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node) {
+    this.bus = bus;
     this.topic = topic;
     this.node = node;
   }
 
   /** All dead letters, oldest first. A reader has at most 10,000, with 16 MiB of bodies. */
   public Future<List<DeadLetter>> deadLetters() {
-    return node.apply(ReaderCommand.ListLetters::new)
-        .map(reply -> ((LetterList) reply)
-            .letters().stream().map(letter -> new DeadLetter(topic, letter)).toList());
+    return node.apply(ReaderCommand.ListLetters::new).map(reply -> {
+      List<Letter> letters = ((LetterList) reply).letters();
+      letters.forEach(new DeadLetterFilter(bus.policy())::addAuthor);
+      return letters.stream().map(letter -> new DeadLetter(topic, letter)).toList();
+    });
   }
 
   /**

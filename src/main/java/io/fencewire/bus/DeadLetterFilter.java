@@ -53,7 +53,14 @@ public final class DeadLetterFilter {
         && claim.isVoid(current);
   }
 
-  /** The same for a queued message that has kept only the proof of its batch. */
+  /** An application is about to get this letter, and may ask for the name of its author. */
+  public void addAuthor(Letter letter) {
+    if (policy != null && letter.proof() != null) {
+      policy.addAuthor(letter.id().log().author(), letter.proof().issuer());
+    }
+  }
+
+  /** Whether a queued message is void. It has kept only the proof of its batch. */
   public boolean isVoid(AuthorTopic source, Letter.Proof proof, String readerTopic) {
     return policy != null
         && policy

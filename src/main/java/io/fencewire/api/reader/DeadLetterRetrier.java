@@ -221,6 +221,7 @@ final class DeadLetterRetrier {
     handler
         .voidDelegate()
         .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
+    new DeadLetterFilter(bus.policy()).addAuthor(letter);
     Message<Buffer> message = DeadLetterDecoder.message(handler.topic(), letter, EnvelopeCodec.RAW);
     boolean isExpired = runner.isExpired(message, publishedAt(letter));
     then(runner.attempt(message, publishedAt(letter)), end -> {

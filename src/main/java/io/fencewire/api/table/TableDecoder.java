@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,13 +44,20 @@ final class TableDecoder<T> {
   private final String topic;
   private final Codec<T> codec;
   private final Function<Message<T>, @Nullable TableKey> reader;
+  private final Consumer<Batch> onMessage;
   private String lastFailure = "";
   private long keyFailures;
   private long nextWarning = 1;
   // The last message for which the function has returned null.
   private @Nullable Version leftOut;
 
-  TableDecoder(String topic, Codec<T> codec, Function<Message<T>, @Nullable TableKey> reader) {
+  /** {@code onMessage} gets the batch of each message that the application is about to see. */
+  TableDecoder(
+      String topic,
+      Codec<T> codec,
+      Function<Message<T>, @Nullable TableKey> reader,
+      Consumer<Batch> onMessage) {
+    this.onMessage = onMessage;
     this.topic = topic;
     this.codec = codec;
     this.reader = reader;
@@ -79,6 +87,7 @@ final class TableDecoder<T> {
   }
 
   private Message<T> message(Batch batch, int index, T value) {
+    onMessage.accept(batch);
     return new Message<>(
         new MessageId(batch.log(), batch.first() + index),
         topic,

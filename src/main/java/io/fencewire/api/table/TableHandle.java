@@ -12,6 +12,8 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -50,7 +52,7 @@ public final class TableHandle<T> {
         context,
         topic,
         name,
-        new TableDecoder<>(topic, codec, reader),
+        new TableDecoder<>(topic, codec, reader, batch -> addAuthor(bus, batch)),
         rule,
         () -> TableService.all(vertx).get(bus.addresses().node()),
         RuntimeEnvironment.of(vertx).wallMillis());
@@ -157,5 +159,13 @@ public final class TableHandle<T> {
   /** Only scoped tokens use it, so it gets a part of their share of the heap. */
   public void setScoped() {
     session.setScoped();
+  }
+
+  /** A saved value may be all that this node has of its author, whose name the application may ask for. */
+  private static void addAuthor(NodeBus bus, Batch batch) {
+    PolicyState policy = bus.policy();
+    if (policy != null) {
+      policy.addAuthor(batch.log().author(), batch.issuer());
+    }
   }
 }
