@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three more machines of the schedule {@code presets}, which apply to the office's enroller and are killed at any step. Two race for one code.
- * The third asks the callback for a name, or has a grant that the policy forbids. It checks PR30 to PR32.
+ * The third asks the callback for a name, with any prefix, or has a grant that the policy forbids. It checks PR30 to PR32.
  */
 final class EnrolmentChecker {
   private static final String RACED = "a";
@@ -29,6 +29,7 @@ final class EnrolmentChecker {
   private final String thirdName;
   private @Nullable PresetApplication approver;
   private boolean hasCode;
+  private boolean asksBeyondPrefix;
 
   EnrolmentChecker(PresetFleet fleet) {
     this.fleet = fleet;
@@ -46,6 +47,10 @@ final class EnrolmentChecker {
     switch (world.choices().pick(6)) {
       case 0 -> third.forge(key, new Issuer(key.peerId(), 9, 1, "too/deep"));
       case 1 -> third.forge(key, new Issuer(key.peerId(), PresetOwner.SERIAL_MAX + 1, 1, "late"));
+      case 2 -> {
+        asksBeyondPrefix = true;
+        third.configuration.set("network.enrolData", "x/" + thirdName);
+      }
       default -> {}
     }
   }
@@ -104,6 +109,9 @@ final class EnrolmentChecker {
     if (third.forgedGrant != null && third.hasConnected) {
       world.fail("PR31", "a member has admitted " + third + ", which its enroller may not grant");
     }
+    if (asksBeyondPrefix && third.grant() != null) {
+      world.fail("PR31", third + " has a grant, although its name has another prefix");
+    }
     Set<Object> seen = new HashSet<>();
     for (SimApplicant applicant : all().filter(one -> one.forgedGrant == null).toList()) {
       Issuer grant = applicant.grant();
@@ -125,7 +133,9 @@ final class EnrolmentChecker {
 
   private boolean isDone() {
     return all().anyMatch(one -> isEnrolledAs(one, RACED))
-        && (third.forgedGrant != null || all().anyMatch(one -> isEnrolledAs(one, thirdName)));
+        && (third.forgedGrant != null
+            || asksBeyondPrefix
+            || all().anyMatch(one -> isEnrolledAs(one, thirdName)));
   }
 
   private static boolean isEnrolledAs(SimApplicant applicant, String name) {
