@@ -4,7 +4,6 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.PrivateNetworkFixture.peers;
 import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.replay;
-import static io.fencewire.PrivateNetworkFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,7 +89,7 @@ class ClusteredMemberTest {
       publish(net.hub, "prices", "tea=3");
       publish(till, "orders", "honest");
       publish(till, "prices", "tea=0");
-      net.until(() -> values(prices), List.of("tea=0"), "the till's price");
+      net.until(() -> PrivateNetworkFixture.values(prices), List.of("tea=0"), "the till's price");
       net.policy(till).freeze();
       List<Long> closedAt = new CopyOnWriteArrayList<>();
       Stream.of(net.hub, first)
@@ -104,7 +103,9 @@ class ClusteredMemberTest {
       await(net.owner.setRole(new RoleRights("orders", List.of("orders"), List.of(), List.of())));
       await(net.owner.with(new OwnerOptions().setPurge(true)).assign("till", "orders"));
       net.until(
-          () -> values(prices), List.of("tea=3"), "the application's table drops the void price");
+          () -> PrivateNetworkFixture.values(prices),
+          List.of("tea=3"),
+          "the application's table drops the void price");
       await(net.owner.remove("till"));
 
       assertThat(peers(first)).doesNotContain(till.identity());

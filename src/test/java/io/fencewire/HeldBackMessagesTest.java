@@ -4,7 +4,6 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.replay;
 import static io.fencewire.PrivateNetworkFixture.table;
-import static io.fencewire.PrivateNetworkFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,7 +86,7 @@ class HeldBackMessagesTest {
           .hasMessageContaining("last list");
       await(net.owner.approve(rest.fingerprint()));
       net.until(() -> booked, bodies(held), "all are approved");
-      net.until(() -> values(prices).size(), 3, "the table has them");
+      net.until(() -> PrivateNetworkFixture.values(prices).size(), 3, "the table has them");
       assertThat(replay(net.hub, "prices")).hasSize(3);
     }
   }
@@ -98,7 +97,7 @@ class HeldBackMessagesTest {
       Node screen = net.join(net.options("screen"), "member");
       Latest<String> prices = table(screen, "prices");
       publish(net.join(net.options("till"), "member"), "prices", "milk=1");
-      net.until(() -> values(prices), List.of("milk=1"), "the price");
+      net.until(() -> PrivateNetworkFixture.values(prices), List.of("milk=1"), "the price");
       await(net.owner.with(new OwnerOptions().setPurge(true)).remove("till"));
 
       assertThat(await(

@@ -5,7 +5,6 @@ import static io.fencewire.PrivateNetworkFixture.peers;
 import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.replay;
 import static io.fencewire.PrivateNetworkFixture.table;
-import static io.fencewire.PrivateNetworkFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,12 +80,12 @@ class MemberRemovalTest {
     assertThat(report.keptBatches()).isOne();
     assertThat(peers(net.hub)).doesNotContain(till.identity()).contains(neighbour.identity());
     assertThat(replay(net.hub, "orders")).containsExactly("honest");
-    assertThat(values(prices)).containsExactly("milk=1");
+    assertThat(PrivateNetworkFixture.values(prices)).containsExactly("milk=1");
     Node newcomer = net.join(net.replica("newcomer"), "member");
     assertThat(replay(newcomer, "orders")).containsExactly("honest");
     Latest<String> copy = table(newcomer, "prices");
     await(copy.complete());
-    assertThat(values(copy)).containsExactly("milk=1");
+    assertThat(PrivateNetworkFixture.values(copy)).containsExactly("milk=1");
   }
 
   @Test
@@ -112,14 +111,17 @@ class MemberRemovalTest {
     back.network().membership().onInvalidated(invalidated::add);
     List<MessageId> stolen =
         List.of(publish(till, "prices", "milk=0"), publish(till, "prices", "tea="));
-    net.until(() -> values(prices), List.of("milk=0"), "the thief's prices");
+    net.until(() -> PrivateNetworkFixture.values(prices), List.of("milk=0"), "the thief's prices");
     MessageStream<Buffer> paused = back.network().replay("prices").pause();
     net.until(
         () -> paused.status().state() != SyncStatus.State.SYNCING, "the paused replay has all");
 
     net.connect(back, net.hub);
 
-    net.until(() -> values(prices), List.of("milk=1", "tea=3"), "the prices are restored");
+    net.until(
+        () -> PrivateNetworkFixture.values(prices),
+        List.of("milk=1", "tea=3"),
+        "the prices are restored");
     net.until(() -> Set.copyOf(invalidated), Set.copyOf(stolen), "the void messages are named");
     assertThat(invalidated).doesNotHaveDuplicates();
     assertThat(replay(back, "prices")).containsExactly("tea=3", "milk=1");
@@ -135,7 +137,9 @@ class MemberRemovalTest {
     Node alone = net.start(net.replica("office"));
     Latest<String> saved = table(alone, "prices");
     net.until(
-        () -> values(saved), List.of("jam=2", "milk=1", "tea=3"), "the table after a restart");
+        () -> PrivateNetworkFixture.values(saved),
+        List.of("jam=2", "milk=1", "tea=3"),
+        "the table after a restart");
     net.hub = net.start(net.hubOptions());
     assertThat(replay(net.connect(alone, net.hub), "prices"))
         .containsExactly("tea=3", "milk=1", "jam=2");
@@ -149,7 +153,7 @@ class MemberRemovalTest {
         .setInvitation(await(net.owner.invite("till", "member"))));
     Latest<String> prices = table(net.hub, "prices");
     publish(till, "prices", "milk=1");
-    net.until(() -> values(prices), List.of("milk=1"), "the price");
+    net.until(() -> PrivateNetworkFixture.values(prices), List.of("milk=1"), "the price");
     Policy last = Objects.requireNonNull(net.policy(net.hub).current().policy());
     SigningIdentity thief = net.ownerKey();
     net.policy(net.hub)
@@ -167,7 +171,7 @@ class MemberRemovalTest {
                 thief)
             .bytes());
     net.until(() -> till.network().membership().status(), MemberStatus.UNKNOWN, "the till is out");
-    net.until(() -> values(prices), List.of(), "all is void");
+    net.until(() -> PrivateNetworkFixture.values(prices), List.of(), "all is void");
     await(net.hub.close());
     net.hub = net.start(net.hubOptions());
     Latest<String> reopened = table(net.hub, "prices");
@@ -184,7 +188,7 @@ class MemberRemovalTest {
 
     assertThat(report.version()).isEqualTo("2.1");
     net.until(() -> till.network().membership().status().isActive(), "the till is back");
-    net.until(() -> values(reopened), List.of("milk=1"), "the table is back");
+    net.until(() -> PrivateNetworkFixture.values(reopened), List.of("milk=1"), "the table is back");
     awaitAt(net.hub, "prices", "milk=1");
     awaitAt(till, "prices", "milk=1");
     assertThat(await(net.owner.invite("bob", "member"))).startsWith("fwinv1");

@@ -107,7 +107,7 @@ class HandlersThatThrowTest {
   }
 
   /** How alpha's handler is registered, and what has it called. */
-  private record Case(
+  record Case(
       String name,
       Function<PeerNetwork, Future<?>> registration,
       Function<HandlersThatThrowTest, Future<?>> occasion) {

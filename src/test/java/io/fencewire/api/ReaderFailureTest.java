@@ -47,7 +47,7 @@ class ReaderFailureTest {
     }
   };
 
-  private enum Fault {
+  enum Fault {
     EXCEPTION,
     FAILED_FUTURE,
     FUTURE_THAT_FAILS_LATER

@@ -55,7 +55,7 @@ class RegistrationLifecycleTest {
   private final PeerNetwork beta = PeerNetwork.of(nodes.vertx, "beta");
   private int events;
 
-  private enum Kind {
+  enum Kind {
     SUBSCRIBE,
     REPLAY,
     READ,

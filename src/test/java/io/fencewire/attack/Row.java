@@ -141,11 +141,13 @@ final class Row {
   }
 
   /** Something to know beside whether it holds. */
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency
   void note(String format, Object... values) {
     notes.add(String.format(Locale.ROOT, format, values));
   }
 
   /** Fails the row with this sentence unless it holds. */
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency
   static void expect(boolean holds, String format, Object... values) {
     if (!holds) {
       throw new AssertionError(String.format(Locale.ROOT, format, values));

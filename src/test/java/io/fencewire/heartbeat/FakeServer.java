@@ -84,6 +84,7 @@ final class FakeServer {
   }
 
   /** Throws away the pings that were asked for up to now, and says how many there were. */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   int forgetPings() throws InterruptedException {
     AskStats mark = new AskStats();
     bus.tell(bus.addresses().server(Connections.SERVER), mark);

@@ -312,5 +312,5 @@ class ArchitectureTest {
   }
 
   /** Code, one type per source, and the rule it breaks. */
-  private record Breach(ArchRule rule, List<String> sources) {}
+  record Breach(ArchRule rule, List<String> sources) {}
 }

@@ -85,9 +85,11 @@ final class DependOnlyOnWhatIsPure extends ArchCondition<JavaClass> {
   }
 
   private static boolean isCryptography(JavaClass origin, String target) {
-    return HouseRules.room(origin).startsWith("protocol.identity")
-        && (target.startsWith("org.bouncycastle.")
-            || target.startsWith("java.security.cert.")
-            || target.equals("java.io.ByteArrayInputStream"));
+    // An HMAC is a function of its input, like the hashes of java.security.
+    return Set.of("javax.crypto.Mac", "javax.crypto.spec.SecretKeySpec").contains(target)
+        || (HouseRules.room(origin).startsWith("protocol.identity")
+            && (target.startsWith("org.bouncycastle.")
+                || target.startsWith("java.security.cert.")
+                || target.equals("java.io.ByteArrayInputStream")));
   }
 }

@@ -115,6 +115,7 @@ public final class LeakWatch implements BeforeAllCallback, AfterAllCallback {
   }
 
   /** Returns when an object that nobody holds has been collected, and was put into its queue. */
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private static void collect() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     WeakReference<Object> canary = new WeakReference<>(new Object(), collected);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A sender that always has data, on a link with a fixed rate and an unlimited queue. */
 class CongestionWindowTest {
-  private enum Delay {
+  enum Delay {
     JITTER_OF_PACKETS,
     JITTER_OF_PERIODS,
     TENFOLD_STEP,

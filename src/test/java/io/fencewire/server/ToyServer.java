@@ -275,7 +275,7 @@ final class ToyServer implements ServerPort {
     return server.table().listHeld().stream()
         .filter(c -> c.is(ConnectionState.LIVE))
         .map(ServerConnection::token)
-        .sorted(Comparator.comparing(ConnectionToken::sequence))
+        .sorted(Comparator.comparingLong(ConnectionToken::sequence))
         .toList();
   }
 

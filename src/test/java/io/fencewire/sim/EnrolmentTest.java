@@ -187,7 +187,7 @@ class EnrolmentTest {
       }
       racers.forEach(SimApplicant::kill);
       racers.get(1).start();
-      net.run(step % 3 * 20);
+      net.run(step % 3 * 20L);
       racers.get(0).start();
       net.run(90);
       assertThat(racers)

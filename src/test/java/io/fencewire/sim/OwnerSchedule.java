@@ -110,7 +110,7 @@ public final class OwnerSchedule implements Schedule {
     }
 
     private Grant grantOf(PeerId node, Issuer issuer) {
-      return grants.getOrDefault(node, grants.get(issuer));
+      return grants.getOrDefault(node, grants.get(issuer.key()));
     }
 
     private void list(OwnedFleet.Device device) {
@@ -210,7 +210,7 @@ public final class OwnerSchedule implements Schedule {
       }
       if (command == Command.PIN) {
         devices.stream().filter(one -> one.invitation == device.invitation).forEach(this::list);
-        grants.remove(issuer(device));
+        grants.remove(issuer(device).key());
       } else if (name == null && command != Command.APPROVE) {
         list(device);
       }

@@ -270,7 +270,7 @@ final class SimCluster {
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "rawtypes"})
+    @SuppressWarnings({"unchecked", "rawtypes", "ReferenceEquality"})
     public <T> MessageConsumer<T> consumer(String address, Handler<Message<T>> handler) {
       Registration registration = new Registration(jvm.current(), (Handler) handler);
       List<Registration> all = consumers.computeIfAbsent(address, none -> new ArrayList<>());

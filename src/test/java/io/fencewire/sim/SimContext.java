@@ -165,6 +165,7 @@ final class SimContext {
     return Future.join(closed).onComplete(done -> isUndeployed = true);
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private @Nullable Object invoke(Object self, Method method, Object[] args) throws Throwable {
     return switch (method.getName()) {
       case "isRunningOnContext", "inThread" -> world.current() == actor;

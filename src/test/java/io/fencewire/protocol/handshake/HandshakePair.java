@@ -165,6 +165,7 @@ public final class HandshakePair {
     return true;
   }
 
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   private void write(Handshake side, List<byte[]> blocks) {
     boolean initiates = side == initiator;
     for (byte[] block : blocks) {

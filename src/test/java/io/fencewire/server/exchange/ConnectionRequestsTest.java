@@ -52,6 +52,7 @@ class ConnectionRequestsTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // only the same instance counts
   void whenTheConnectionEndsEachIsToldWhetherItHadLeft() {
     byte[] first = ask(1_000);
     byte[] second = ask(1_000);

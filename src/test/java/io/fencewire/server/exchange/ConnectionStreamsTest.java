@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,7 @@ class ConnectionStreamsTest {
     written(0);
 
     for (int turn = 0; turn < 4; turn++) {
-      assertThat(Stream.concat(written(5 * PIECE).stream(), written(5 * PIECE).stream()))
+      assertThat(IntStream.range(0, 2).boxed().flatMap(write -> written(5 * PIECE).stream()))
           .extracting(message -> ((StreamData) message).id())
           .containsExactlyElementsOf(ours);
     }

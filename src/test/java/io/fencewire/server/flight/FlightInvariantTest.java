@@ -157,7 +157,7 @@ class FlightInvariantTest {
   }
 
   /** What is done to a record, and what that breaks. */
-  private record Doctored(FlightInvariant broken, Consumer<Recorded> change) {
+  record Doctored(FlightInvariant broken, Consumer<Recorded> change) {
     @Override
     public String toString() {
       return broken.name();

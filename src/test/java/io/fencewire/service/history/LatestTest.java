@@ -233,7 +233,7 @@ class LatestTest {
         .latest(
             "cheapest",
             price -> Key.of(price.getString("article")),
-            Comparator.comparing(price -> -price.body().getInteger("cents")));
+            Comparator.comparingInt(price -> -price.body().getInteger("cents")));
     await(cheapest.complete());
     assertThat(cents(cheapest, "tea")).isEqualTo(300);
     assertThat(cheapest.message("tea").author()).isEqualTo(shop.identity());
