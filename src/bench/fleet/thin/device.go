@@ -16,7 +16,8 @@ import (
 type device struct {
 	sync.Mutex
 	number             int
-	host               string
+	host, topic        string
+	name, code         string // empty unless it is from a list
 	key                ed25519.PrivateKey
 	log, grant, accept buffer
 	policyVersion      buffer
@@ -41,13 +42,23 @@ type hubCopy struct {
 	isOut   bool         // the other hub could not vouch for it
 }
 
+// An enroller's grant has a serial, a generation and a name after these bytes.
+const grantSize = 96
+
+// newDevice returns one that can sign, but has neither a grant nor a TLS certificate.
 func newDevice(number int) *device {
 	seed := sha256.Sum256(buffer{}.raw(issuer).u32(number))
 	key := ed25519.NewKeyFromSeed(seed[:])
 	public := ed25519.PublicKey(key[32:])
-	d := &device{number: number, key: key, policyVersion: make(buffer, 40), copies: make([]hubCopy, len(hubs))}
+	d := &device{number: number, topic: "orders", key: key, policyVersion: make(buffer, 40), copies: make([]hubCopy, len(hubs))}
 	d.log = buffer{}.raw(public).u64(0b1011001010<<54 | uint64(littleEndian.Uint32(public)>>4))
-	d.grant = buffer{}.raw(issuer[32:]).raw(sign(issuer, "member", public))
+	return d
+}
+
+// invite lets the device dial, with the grant of an invitation.
+func (d *device) invite(invitation ed25519.PrivateKey) *device {
+	key, public := d.key, ed25519.PublicKey(d.key[32:])
+	d.grant = buffer{}.raw(invitation[32:]).raw(sign(invitation, "member", public))
 	d.accept = sign(key, "accept", d.grant)
 	draft := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: time.Unix(0, 0), NotAfter: time.Now().AddDate(1, 0, 0)}
 	draft.Subject.CommonName = fmt.Sprintf("%x", public)
@@ -55,6 +66,15 @@ func newDevice(number int) *device {
 	d.tls = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13, CurvePreferences: []tls.CurveID{tls.X25519},
 		Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: key}}}
 	return d
+}
+
+// claims returns the device's certificate as a handshake has it. The device says that it stores messages.
+func (d *device) claims() buffer {
+	flags := byte(1)
+	if len(d.grant) > grantSize {
+		flags |= 2
+	}
+	return buffer{}.raw(d.grant[:grantSize]).raw(d.accept).u8(flags).raw(d.grant[grantSize:])
 }
 
 func (d *device) start(host string) *device {
@@ -84,11 +104,14 @@ func (d *device) publish(counter string) {
 	d.add(counter)
 }
 
-func (d *device) add(counter string) {
-	number := uint64(len(d.messages) + 1)
+func (d *device) signBatch(number uint64) buffer {
 	signed := buffer{}.raw(d.log).u64(number).u64(number).u64(uint64(time.Now().UnixMilli())).
-		topic("orders").u16(1).body(make(buffer, 100)).raw(d.grant)
-	encoded := buffer{}.u32(0).raw(sign(d.key, "batch", signed)).raw(signed)
+		topic(d.topic).u16(1).body(make(buffer, 100)).raw(d.grant)
+	return buffer{}.u32(0).raw(sign(d.key, "batch", signed)).raw(signed)
+}
+
+func (d *device) add(counter string) {
+	encoded := d.signBatch(uint64(len(d.messages) + 1))
 	d.messages = append(d.messages, message{encoded, time.Now(), counter})
 	count(counter + "_sent")
 	if d.link != nil {

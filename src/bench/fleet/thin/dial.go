@@ -62,10 +62,14 @@ func (r *refusalReader) Read(into []byte) (int, error) {
 	return size, err
 }
 
+func (d *device) dial(hub int) (net.Conn, error) {
+	dialer := net.Dialer{Timeout: handshakeTimeout, KeepAlive: -1, LocalAddr: &net.TCPAddr{IP: net.ParseIP(d.host)}}
+	return dialer.Dial("tcp", hubs[hub].address)
+}
+
 // connect returns when the dial has failed, or its connection has ended.
 func (d *device) connect(hub int) (end ending) {
-	dialer := net.Dialer{Timeout: handshakeTimeout, KeepAlive: -1, LocalAddr: &net.TCPAddr{IP: net.ParseIP(d.host)}}
-	socket, err := dialer.Dial("tcp", hubs[hub].address)
+	socket, err := d.dial(hub)
 	if err != nil {
 		return end
 	}
@@ -83,21 +87,30 @@ func (d *device) connect(hub int) (end ending) {
 	return ending{lasted: time.Since(begun), hasReason: id >= 0}
 }
 
-// handshake returns the hub's extension version, or 0 if it has failed. It checks no proof of the hub.
-func (d *device) handshake(secure *tls.Conn, in *bufio.Reader, end *ending) int {
+// prove exchanges the proofs of a handshake, and returns the hub's, or nil after a failure. It does not check that.
+func (d *device) prove(secure *tls.Conn, in *bufio.Reader) buffer {
 	begun := time.Now()
 	secure.SetDeadline(begun.Add(handshakeTimeout))
 	secure.Write(frame(challengeRequest, buffer{}.u32(17).u16(0).u8(0).raw(d.log[:32]).u64(rand.Uint64())))
 	_, response := readFrame(in)
 	id, challenge := readFrame(in)
 	if id != challengeRequest {
-		return 0
+		return nil
 	}
 	secure.SetDeadline(time.Now().Add(2*handshakeTimeout + 2*time.Since(begun)))
 	nonce := rand.Uint64()
-	genesis := buffer{}.raw(networkID[:]).u16(extensionVersion).u8(0, 1).raw(d.policyVersion).raw(d.grant).raw(d.accept).u8(1)
+	genesis := buffer{}.raw(networkID[:]).u16(extensionVersion).u8(0, 1).raw(d.policyVersion).raw(d.claims())
 	signature := ed25519.Sign(d.key, buffer{}.raw(challenge[39:47]).u64(nonce))
 	secure.Write(frame(challengeResponse, genesis.raw(make(buffer, 312-len(genesis))).u8(1).body(signature).u64(nonce)))
+	return response
+}
+
+// handshake returns the hub's extension version, or 0 if it has failed.
+func (d *device) handshake(secure *tls.Conn, in *bufio.Reader, end *ending) int {
+	response := d.prove(secure, in)
+	if response == nil {
+		return 0
+	}
 	id, content := readFrame(in)
 	for id == policy {
 		id, content = readFrame(in)

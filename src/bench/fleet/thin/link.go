@@ -73,11 +73,15 @@ func (l *link) send(id int, content buffer) {
 	}
 }
 
-// request gives the reply's body to then, or nil after a failure.
+// request gives the reply's body to then, or nil after a failure. Its topic is an internal one.
 func (l *link) request(topic string, content buffer, then func(buffer)) {
+	l.requestOn("\x00fencewire."+topic, content, then)
+}
+
+func (l *link) requestOn(topic string, content buffer, then func(buffer)) {
 	l.lastRequest++
 	l.replies[l.lastRequest] = then
-	l.send(request, buffer{}.u32(l.lastRequest).u64(rand.Uint64()).u32(1_200_000).topic("\x00fencewire."+topic).body(content))
+	l.send(request, buffer{}.u32(l.lastRequest).u64(rand.Uint64()).u32(1_200_000).topic(topic).body(content))
 }
 
 func (l *link) after(delay time.Duration, action func()) {
@@ -128,7 +132,7 @@ func (l *link) readCatalog() {
 
 // ackCall asks about another hub through the connected one, which vouches for it.
 func (l *link) ackCall(hub, mode, lastBatch int, messages span) buffer {
-	query := buffer{}.number(mode).number(1).topic("orders").u8(0).raw(l.log).number(lastBatch).
+	query := buffer{}.number(mode).number(1).topic(l.topic).u8(0).raw(l.log).number(lastBatch).
 		number(1).number(messages.from - 1).number(messages.to - messages.from)
 	switch {
 	case l.version < 7:
@@ -227,7 +231,7 @@ func (l *link) answerSync(kind byte, call buffer) buffer {
 	switch kind {
 	case syncCatalog:
 		count("catalogs")
-		return out.u64(uint64(l.number+1)).u64(7).number(last+1).u8(0, 1, 1).topic("orders").u8(0).raw(l.log).
+		return out.u64(uint64(l.number+1)).u64(7).number(last+1).u8(0, 1, 1).topic(l.topic).u8(0).raw(l.log).
 			number(int(l.messages[0].since.UnixMilli())).u8(0, 0, 1, 0).number(last-1).u8(0, 1)
 	case syncNotice:
 		l.after(1100*time.Millisecond, l.readCatalog)

@@ -1,5 +1,5 @@
 // Thin devices: they speak the wire protocol and retry as a real device does, but cost so little that the hub is
-// the limit. The commands are those of DeviceAgent.
+// the limit. The commands are those of DeviceAgent, and those of enrol.go.
 package main
 
 import (
@@ -59,6 +59,11 @@ func offer(fleet []*device, perSecond int64, rest chan bool) {
 	}
 }
 
+// between returns the devices from the first number up to the second, without that.
+func between(from, to string) []*device {
+	return prepared[must(strconv.Atoi(from)):must(strconv.Atoi(to))]
+}
+
 func stopLoad() {
 	close(rest)
 	rest = make(chan bool)
@@ -73,13 +78,17 @@ func execute(words []string) any {
 		useInvitation(words[1])
 		findHubs(strings.Split(words[2], ","))
 		for number := range must(strconv.Atoi(words[3])) {
-			prepared = append(prepared, newDevice(number))
+			prepared = append(prepared, newDevice(number).invite(issuer))
 		}
 	case "device":
 		devices = append(devices, prepared[must(strconv.Atoi(words[1]))].start(words[2]))
 	case "rate":
 		stopLoad()
-		go offer(devices, must(strconv.ParseInt(words[1], 10, 64)), rest)
+		fleet := devices
+		if len(words) > 2 {
+			fleet = between(words[2], words[3])
+		}
+		go offer(fleet, must(strconv.ParseInt(words[1], 10, 64)), rest)
 	case "saturate":
 		stopLoad()
 		for _, one := range devices {
@@ -100,7 +109,7 @@ func execute(words []string) any {
 		millis = []int64{}
 		return taken
 	default:
-		return map[string]string{"error": "there is no command " + words[0]}
+		return executeEnrolment(words)
 	}
 	return true
 }

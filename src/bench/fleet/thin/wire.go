@@ -27,6 +27,7 @@ const (
 	reply             = 265
 	topicFilter       = 271
 	policy            = 272
+	enrolment         = 274
 )
 
 // The kinds of sync requests and replies.
@@ -109,14 +110,19 @@ var (
 	issuer    ed25519.PrivateKey
 )
 
-func useInvitation(text string) {
+func useInvitation(text string) { networkID, issuer = readInvitation(text) }
+
+func readInvitation(text string) ([32]byte, ed25519.PrivateKey) {
 	raw := must(base64.RawURLEncoding.DecodeString(strings.TrimPrefix(text, "fwinv1")))
 	end := 3 + 33 + int(raw[35])
-	networkID = sha256.Sum256(buffer{0xff}.raw(raw[3:end]))
-	issuer = ed25519.NewKeyFromSeed(raw[end+1 : end+33])
+	return sha256.Sum256(buffer{0xff}.raw(raw[3:end])), ed25519.NewKeyFromSeed(raw[end+1 : end+33])
+}
+
+func digest(label string, content []byte) []byte {
+	sum := sha256.Sum256(buffer("fencewire " + label + " 1\n").raw(networkID[:]).raw(content))
+	return sum[:]
 }
 
 func sign(key ed25519.PrivateKey, label string, content []byte) []byte {
-	sum := sha256.Sum256(buffer("fencewire " + label + " 1\n").raw(networkID[:]).raw(content))
-	return ed25519.Sign(key, sum[:])
+	return ed25519.Sign(key, digest(label, content))
 }
