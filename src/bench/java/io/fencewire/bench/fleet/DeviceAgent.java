@@ -6,6 +6,7 @@ import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.Preset;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.EnrollerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Runs real devices with their preset, or the owner and an instance of the group. It uses only the public API. The thin
@@ -40,7 +42,7 @@ public final class DeviceAgent {
   private long loadTimer = -1;
   private volatile boolean isSaturating;
 
-  private record Device(Context context, PeerNetwork network) {}
+  private record Device(Context context, PeerNetwork network, String topic) {}
 
   private DeviceAgent() {}
 
@@ -54,9 +56,26 @@ public final class DeviceAgent {
   private Object answer(String[] words) {
     return switch (words[0]) {
       case "create" ->
-        NetworkOwner.createWithHubRole(vertx, "owner", "fleet", 2, words[1].split(","))
+        NetworkOwner.createWithHubRole(
+                vertx,
+                "owner",
+                "fleet",
+                words.length > 2 ? Integer.parseInt(words[2]) : 2,
+                words[1].split(","))
             .await();
       case "invite" -> invite(words[1]);
+      case "role" ->
+        owner()
+            .setRole(new RoleOptions(words[1]).addPublish(words[2]).addRead(words[3].split(",")))
+            .map(true)
+            .await();
+      case "enroller" ->
+        owner()
+            .addEnroller(new EnrollerOptions(words[1], words[2], words[3])
+                .setDepth(Integer.parseInt(words[4])))
+            .await();
+      case "members" ->
+        owner().inviteAll(List.of(words[2].split(",")), words[1]).await();
       case "counts" -> events.counts();
       case "millis" -> events.takeMillis();
       case "pause" -> {
@@ -74,6 +93,7 @@ public final class DeviceAgent {
     switch (words[0]) {
       case "network" -> invitation = words[1];
       case "device" -> startDevice(words[1], words[2]);
+      case "applicant" -> startApplicant(words[1], words[2], words[3], words[4]);
       case "consume" -> consume();
       case "rate" -> setRate(Long.parseLong(words[1]));
       case "saturate" -> {
@@ -86,8 +106,12 @@ public final class DeviceAgent {
     }
   }
 
+  private NetworkOwner owner() {
+    return NetworkOwner.open(vertx, "owner").await();
+  }
+
   private String invite(String role) {
-    NetworkOwner owner = NetworkOwner.open(vertx, "owner").await();
+    NetworkOwner owner = owner();
     if (role.equals("device")) {
       owner
           .setRole(new RoleOptions(role).addPublish("orders").addRead("prices", "cmd.*"))
@@ -97,21 +121,36 @@ public final class DeviceAgent {
   }
 
   /** The devices of a fleet are at different sites, so they don't discover each other. */
-  private Future<PeerNetwork> start(String name, String host) {
-    FencewireOptions options = new FencewireOptions()
+  private FencewireOptions options(String name, String host) {
+    return new FencewireOptions()
         .setPreset(Preset.DEVICE)
         .setDataDirectory(name)
         .setInvitation(invitation)
         .set("listen.host", host)
         .set("discovery.lan", false);
+  }
+
+  private Future<PeerNetwork> start(FencewireOptions options) {
     return Fencewire.start(vertx, options).map(Node::network);
   }
 
-  /** Each device is a verticle of its own. */
   private void startDevice(String number, String host) {
+    deploy(number, "orders", () -> start(options("device" + number, host)));
+  }
+
+  private void startApplicant(String number, String host, String code, String topic) {
+    deploy(
+        number,
+        topic,
+        () -> start(options("device" + number, host).setEnrolCode(code))
+            .compose(network -> network.membership().enrolled().map(network)));
+  }
+
+  /** Each device is a verticle of its own. */
+  private void deploy(String number, String topic, Supplier<Future<PeerNetwork>> start) {
     vertx
-        .deployVerticle(context -> start("device" + number, host).compose(network -> {
-          Device device = new Device(context, network);
+        .deployVerticle(context -> start.get().compose(network -> {
+          Device device = new Device(context, network, topic);
           devices.add(device);
           network.onEvent(events::countEvent);
           order(device, "started");
@@ -123,7 +162,7 @@ public final class DeviceAgent {
   }
 
   private void consume() {
-    PeerNetwork network = start("backend", "127.0.0.2").await();
+    PeerNetwork network = start(options("backend", "127.0.0.2")).await();
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected up && !up.connection().address().isThrough()) {
         events.count("instance_connects");
@@ -171,6 +210,6 @@ public final class DeviceAgent {
   /** Waits for the copies that the preset asks for. */
   private Future<?> order(Device device, String counter) {
     PublishOptions options = new PublishOptions().setTimeout(Duration.ofMinutes(5));
-    return events.track(counter, () -> device.network.publish("orders", BODY, options));
+    return events.track(counter, () -> device.network.publish(device.topic, BODY, options));
   }
 }

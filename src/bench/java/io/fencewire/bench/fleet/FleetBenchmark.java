@@ -46,6 +46,10 @@ public final class FleetBenchmark {
       case "finished" -> new FinishedLogBenchmark(settings, meter).run();
       case "store" -> new HistoryModes(settings, launcher, meter).store();
       case "capacity", "nats-capacity" -> new CapacityMode(settings, launcher, meter).run();
+      case "enrolled-size" -> new EnrolmentModes(settings, launcher, meter).size();
+      case "enrolled-bystander" -> new EnrolmentModes(settings, launcher, meter).bystander();
+      case "enrolled-rate" -> new EnrolmentModes(settings, launcher, meter).rate();
+      case "enrolled-cpu" -> new EnrolmentModes(settings, launcher, meter).cpu();
       default -> new FleetPhases(settings, launcher, meter).run();
     }
   }

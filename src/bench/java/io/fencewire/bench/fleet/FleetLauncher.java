@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -128,23 +129,45 @@ final class FleetLauncher {
   }
 
   /** A hub as the manual sets it up. Beyond the preset's slots it gets more, as the sizing guide says. */
-  FleetProcess startPresetHub(int index, String invitation, boolean hasGroup)
-      throws IOException, InterruptedException {
-    String name = index == 0 ? "hub" : "hub" + (index + 1);
+  private static JsonObject presetHub(String name, int index, String invitation, int devices) {
     JsonObject keys = JsonObject.of("preset", "hub", "data", name)
         .put("listen", JsonObject.of("port", PORT + index))
         .put("network", JsonObject.of("invitation", invitation))
         .put("storage", JsonObject.of("maxBytes", "8GiB"))
         .put("admin", JsonObject.of("enabled", true, "port", ADMIN_PORT + index));
-    if (settings.size() > 1_000) {
-      keys.put("peers", JsonObject.of("inbound", settings.size() * 6 / 5));
+    if (devices > 1_000) {
+      keys.put("peers", JsonObject.of("inbound", devices * 6 / 5));
     }
+    return keys;
+  }
+
+  FleetProcess startPresetHub(int index, String invitation, boolean hasGroup)
+      throws IOException, InterruptedException {
+    String name = index == 0 ? "hub" : "hub" + (index + 1);
+    JsonObject keys = presetHub(name, index, invitation, settings.size());
     if (hasGroup) {
       keys.put(
           "groups",
           JsonArray.of(JsonObject.of("name", "billing", "topic", "orders", "hubRole", "hub")));
     }
     return startHub(name, keys, index);
+  }
+
+  /** The first hub with its preset, an enroller, and slots for so many devices. With an empty key it has no enroller. */
+  FleetProcess startEnrollerHub(String invitation, String enrollerKey, int devices)
+      throws IOException, InterruptedException {
+    JsonObject keys = presetHub("hub", 0, invitation, devices);
+    if (!enrollerKey.isEmpty()) {
+      keys.getJsonObject("network").put("enrollerKey", enrollerKey);
+    }
+    return startHub("hub", keys, 0);
+  }
+
+  /** Loads a ledger in a new JVM with the hub's options, and returns the figures of {@link LedgerProbe}. */
+  static JsonObject loadLedger(Path file) throws IOException {
+    Path figures = Path.of("ledger.json");
+    output(hubJava(LedgerProbe.class, file.toString(), figures.toString()));
+    return new JsonObject(Files.readString(figures));
   }
 
   FleetProcess startAgentAsHub(String name) throws IOException {
@@ -306,15 +329,38 @@ final class FleetLauncher {
 
   /** A page of the first hub's admin port. */
   static String admin(String path) throws IOException {
-    return get(ADMIN_PORT, path, Files.readString(Path.of("hub/admin.token")).strip());
+    return get(ADMIN_PORT, path, adminToken());
+  }
+
+  /** Posts to the first hub's admin port, and returns the reply. */
+  static JsonObject admin(String path, JsonObject body) throws IOException {
+    URLConnection connection = open(ADMIN_PORT, path, adminToken());
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection.setDoOutput(true);
+    try (OutputStream out = connection.getOutputStream()) {
+      out.write(body.toBuffer().getBytes());
+    }
+    return new JsonObject(read(connection));
+  }
+
+  private static String adminToken() throws IOException {
+    return Files.readString(Path.of("hub/admin.token")).strip();
   }
 
   static String get(int port, String path, String token) throws IOException {
+    return read(open(port, path, token));
+  }
+
+  private static URLConnection open(int port, String path, String token) throws IOException {
     URLConnection connection =
         URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
     connection.setRequestProperty("Authorization", "Bearer " + token);
     connection.setRequestProperty("Connection", "close");
     connection.setReadTimeout(30_000);
+    return connection;
+  }
+
+  private static String read(URLConnection connection) throws IOException {
     try (InputStream in = connection.getInputStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -24,8 +24,9 @@ record FleetSettings(String tools, String mode, int size) {
 
   int limitSeconds() {
     return switch (mode) {
-      case "presets", "finished" -> 900;
-      case "capacity", "nats-capacity" -> 400;
+      case "presets", "finished", "enrolled-size" -> 900;
+      case "capacity", "nats-capacity", "enrolled-bystander", "enrolled-rate", "enrolled-cpu" ->
+        400;
       default -> 225;
     };
   }
