@@ -7,11 +7,16 @@ import io.fencewire.api.FileReference;
 import io.fencewire.api.FileStatus;
 import io.fencewire.api.FileTopic;
 import io.fencewire.api.GroupStatus;
+import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.RoleOptions;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -26,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class FifthNeighbour extends FourthNeighbour {
   /** More than two chunks. */
   private static final int FILE_BYTES = 300_000;
+
+  private static final int TOPICS_PER_ROLE = 64;
+  private static final int FILLER_BYTES = 8 * 1024;
 
   private final Vertx vertx;
   private final FileTopic logs = network.files("logs");
@@ -51,7 +59,17 @@ public final class FifthNeighbour extends FourthNeighbour {
     return switch (order[0]) {
       case "create" ->
         await(NetworkOwner.createWithHubRole(vertx, order[1], "shops", 2, "127.0.0.1:1"));
-      case "invite" -> await(await(NetworkOwner.open(vertx, order[1])).invite(order[2], order[3]));
+      case "invite" -> await(owner(order[1]).invite(order[2], order[3]));
+      case "add" -> await(owner(order[1]).add(PeerId.parse(order[4]), order[2], order[3]));
+      case "station" ->
+        outcome(owner(order[1])
+            .setRole(new RoleOptions("station").addPublish("orders").addRead("orders")));
+      case "drop" -> outcome(owner(order[1]).removeRole(order[2]));
+      case "fill" -> fillPolicy(owner(order[1]));
+      case "format" -> await(owner(order[1]).format());
+      case "name" -> network.membership().status().name();
+      case "peers" -> await(network.peers()).size();
+      case "code" -> createCode(order[1]);
       case "join" -> join(Integer.parseInt(order[1]));
       case "booked" -> describeBookings();
       case "leave" -> leave();
@@ -65,6 +83,49 @@ public final class FifthNeighbour extends FourthNeighbour {
             .count();
       default -> super.carryOut(order);
     };
+  }
+
+  private NetworkOwner owner(String folder) throws Exception {
+    return await(NetworkOwner.open(vertx, folder));
+  }
+
+  /** Fills the policy to its last byte with roles, which is quicker than with 2,500 members. */
+  private static String fillPolicy(NetworkOwner owner) throws Exception {
+    NetworkOwner offline = owner.with(new OwnerOptions().setOffline(true));
+    await(offline.setRole(paddedRole("spare", 0)));
+    int fillers = 0;
+    while (fits(offline, paddedRole("filler-" + fillers, FILLER_BYTES))) {
+      fillers++;
+    }
+    int padding = 0;
+    for (int step = FILLER_BYTES; step > 0; step /= 2) {
+      padding += fits(offline, paddedRole("spare", padding + step)) ? step : 0;
+    }
+    return outcome(owner.setRole(paddedRole("spare", padding))); // delivers all of it
+  }
+
+  private static RoleOptions paddedRole(String name, int padding) {
+    RoleOptions role = new RoleOptions(name);
+    for (int i = 0; i < TOPICS_PER_ROLE; i++) {
+      role.addPublish(i + "x".repeat((padding + i) / TOPICS_PER_ROLE));
+    }
+    return role;
+  }
+
+  private static boolean fits(NetworkOwner owner, RoleOptions role) throws Exception {
+    String outcome = outcome(owner.setRole(role));
+    if (!outcome.equals("ok") && !outcome.contains("the policy is full")) {
+      throw new IllegalStateException(outcome);
+    }
+    return outcome.equals("ok");
+  }
+
+  /** Returns the code, or why there is none. The fifth release has no Java method for this. */
+  private String createCode(String name) throws Exception {
+    JsonObject command = JsonObject.of("do", "createCodes", "names", JsonArray.of(name));
+    JsonObject reply = (JsonObject)
+        await(vertx.eventBus().request("fencewire." + NAME + ".json", command)).body();
+    return reply.containsKey("codes") ? reply.getJsonArray("codes").getString(0) : reply.encode();
   }
 
   /** Joins the group. The order with this number always fails. */

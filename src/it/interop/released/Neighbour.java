@@ -27,7 +27,7 @@ import java.util.zip.CRC32;
  * on. It takes orders on standard input, and says a line on standard output when one is done.
  */
 public class Neighbour {
-  private static final String NAME = "neighbour";
+  static final String NAME = "neighbour";
   private static final int PIECE = 16 * 1024;
   static final String UNWANTED = "nobody subscribes to this";
   static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -167,6 +168,7 @@ public final class Network {
       relay(built, fifth, fifth);
       relay(fifth, built, built);
     });
+    exclusive.add(new EnrolmentUpgrade(this, folder, released, current)::run);
   }
 
   private void besideFourth(Version fourth, Version built) {
@@ -463,16 +465,28 @@ public final class Network {
     }
   }
 
+  static void awaitThat(String what, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + PATIENCE_NANOS;
+    while (!condition.call()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("timed out, waiting until " + what);
+      }
+      Thread.sleep(50);
+    }
+  }
+
   /** One node, as its process tells of it. */
   static final class Member {
     final String name;
     final String identity;
     final String address;
     private final HostPool.Host host;
+    private final int logStart;
 
     Member(String name, HostPool.Host host, String application) throws IOException {
       this.name = name;
       this.host = host;
+      this.logStart = host.log().length();
       String[] up = answer(application, "up").split(" ");
       this.identity = up[0];
       this.address = up[1];
@@ -509,6 +523,11 @@ public final class Network {
         answer = ask(order);
       }
       return answer;
+    }
+
+    /** What this node has logged so far. */
+    String log() throws IOException {
+      return host.log().substring(logStart);
     }
 
     void stop() throws IOException {
