@@ -137,8 +137,6 @@ final class EnrolmentUpgrade {
 
   /** The new device reads all that the release has published. */
   private void enrol() throws Exception {
-    // An enroller fits into a full policy, but the image's invitation does not.
-    hub.must("drop " + ownerFolder + " spare", "ok");
     Member device = startDevice(
         "enrolled",
         built,

@@ -64,7 +64,6 @@ public final class FifthNeighbour extends FourthNeighbour {
       case "station" ->
         outcome(owner(order[1])
             .setRole(new RoleOptions("station").addPublish("orders").addRead("orders")));
-      case "drop" -> outcome(owner(order[1]).removeRole(order[2]));
       case "fill" -> fillPolicy(owner(order[1]));
       case "format" -> await(owner(order[1]).format());
       case "name" -> network.membership().status().name();

@@ -50,6 +50,9 @@ public final class PolicyEditor {
   /** Additions stop here. The rest of a policy is left for manifests and removals. */
   static final int ADDED_BYTES_MAX = 112 * 1024;
 
+  /** Format 3 permits so much more, so that a policy that is full of members still takes the role and the invitation of a fleet. */
+  private static final int FLEET_BYTES = 2 * 1024;
+
   static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
   private static final String IDENTITY = "[0-9a-fA-F]{64}";
   private static final long NUMBER_MAX = 0xffffffffL;
@@ -742,7 +745,7 @@ public final class PolicyEditor {
           .check();
     }
     int max = hasAdded
-        ? ADDED_BYTES_MAX
+        ? ADDED_BYTES_MAX + (isDelegating() ? FLEET_BYTES : 0)
         : PolicyMessage.BYTES_MAX - PolicyCodec.MANIFESTS_MAX * MANIFEST_BYTES;
     if (isDelegating() && size() > max) { // then edge nodes fetch every manifest
       extension = extension("an enroller")
