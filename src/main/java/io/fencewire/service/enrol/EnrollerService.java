@@ -24,6 +24,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -49,6 +50,7 @@ final class EnrollerService {
 
   private static final int UNDECIDED_MAX = 1_024;
   private static final long AUDIT_MILLIS = 10_000;
+  private static final long START_MILLIS = 20_000;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -61,7 +63,7 @@ final class EnrollerService {
   private final Map<PeerId, Integer> forwarded = new HashMap<>();
   private Future<?> handler = Future.failedFuture("it has no handler yet");
   private Future<?> auditing = Future.succeededFuture();
-  private boolean isAudited;
+  private final Promise<Void> firstAudit = Promise.promise();
   private String auditProblem = "no hub has answered yet";
   // Why the ledger can't be trusted any more; empty if it can.
   private String defect = "";
@@ -113,7 +115,7 @@ final class EnrollerService {
     if (auditing.isComplete()
         && defect.isEmpty()
         && !entry.isRetired()
-        && (isAuditDue || !isAudited)) {
+        && (isAuditDue || !isAudited())) {
       auditing = audit();
     }
   }
@@ -134,11 +136,17 @@ final class EnrollerService {
                 + ". The ledger was lost or restored, or another machine has its key");
           }
           // An enroller that has worked before goes on while one hub is down.
-          isAudited |= reply.getBoolean("isWithoutList", false)
+          if (reply.getBoolean("isWithoutList", false)
               || (reply.containsKey("serial")
-                  && (reply.getBoolean("isComplete") || ledger.serials() > 0));
-          auditProblem = reply.getString("error", "a hub does not answer");
+                  && (reply.getBoolean("isComplete") || ledger.serials() > 0))) {
+            firstAudit.tryComplete();
+          }
+          auditProblem = reply.getString("error", "a hub has not answered yet");
         });
+  }
+
+  private boolean isAudited() {
+    return firstAudit.future().isComplete();
   }
 
   /** Why it can't grant a name now; empty if it can. */
@@ -153,7 +161,7 @@ final class EnrollerService {
             ? "only an active node of the role '" + entry.hostRole() + "' may answer for it"
             : !defect.isEmpty()
                 ? defect
-                : isAudited
+                : isAudited()
                     ? ""
                     : "it has yet to compare its ledger with the hubs' device list: "
                         + auditProblem;
@@ -295,6 +303,12 @@ final class EnrollerService {
 
   /** Runs a command of the node's applications, which asks for codes. */
   Future<JsonObject> createCodes(JsonObject command) {
+    // A node that has just started needs some seconds for its policy and for the first audit.
+    return FutureLoops.awaitAtMost(vertx, firstAudit.future(), defect.isEmpty() ? START_MILLIS : 1)
+        .compose(waited -> createCodesNow(command));
+  }
+
+  private Future<JsonObject> createCodesNow(JsonObject command) {
     if (!obstacle().isEmpty()) {
       return Future.failedFuture(new IllegalStateException(obstacle()));
     }
