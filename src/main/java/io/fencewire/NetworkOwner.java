@@ -278,7 +278,13 @@ public final class NetworkOwner {
             seed,
             policy.version(),
             store.addresses(),
-            report.isDelivered() ? Bytes.EMPTY : policy.bytes())
+            report.isDelivered() ? Bytes.EMPTY : policy.bytes(),
+            seed != null
+                && policy.format() > 2
+                && policy
+                    .entry(OwnerFolder.key(seed).peerId())
+                    .role()
+                    .equals(Policy.APPLICANT_ROLE))
         .encode(Invitation.Kind.INVITATION);
   }
 

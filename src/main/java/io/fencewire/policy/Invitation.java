@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  * @param seed of the invitation key; null for a node that the policy lists by its own key
  * @param lowest the policy under which it was made, with an empty hash
  * @param policy empty unless the node has to start the network
+ * @param isForApplicants whether it only permits to apply to an enroller
  */
 public record Invitation(
     PrivateNetwork network,
     @Nullable Bytes seed,
     PolicyVersion lowest,
     List<DialTarget> addresses,
-    Bytes policy) {
+    Bytes policy,
+    boolean isForApplicants) {
   /** The limit of addresses. */
   public static final int ADDRESSES_MAX = 16;
 
@@ -56,6 +58,7 @@ public record Invitation(
   private static final char URL_FORMAT = '2';
 
   private static final int SEED_SIZE = 32;
+  private static final int APPLICANTS_SEED = 2;
 
   /** The escapes of JSON, and each character that base64url lacks. */
   private static final Pattern FILLER =
@@ -70,6 +73,16 @@ public record Invitation(
     lowest = new PolicyVersion(lowest.epoch(), lowest.number(), PolicyVersion.NONE.hash());
   }
 
+  /** One that makes its node a member, or the text of a key. */
+  public Invitation(
+      PrivateNetwork network,
+      @Nullable Bytes seed,
+      PolicyVersion lowest,
+      List<DialTarget> addresses,
+      Bytes policy) {
+    this(network, seed, lowest, addresses, policy, false);
+  }
+
   /** Whether a text may hold a part of an invitation or a key, and must not be shown. */
   public static boolean mayBeIn(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
@@ -80,7 +93,7 @@ public record Invitation(
   public String encode(Kind kind) {
     ByteWriter out = new ByteWriter(128);
     network.encode(out);
-    out.u8(seed == null ? 0 : 1)
+    out.u8(seed == null ? 0 : isForApplicants ? APPLICANTS_SEED : 1)
         .bytes(seed == null ? Bytes.EMPTY : seed)
         .u32(lowest.epoch())
         .u32(lowest.number());
@@ -170,12 +183,18 @@ public record Invitation(
   }
 
   private static Invitation decode(ByteReader in) throws WireException {
+    PrivateNetwork network = PrivateNetwork.decode(in);
+    int seedKind = in.u8("seed");
+    if (seedKind > APPLICANTS_SEED) {
+      throw new WireException("its seed has the unknown kind " + seedKind);
+    }
     return new Invitation(
-        PrivateNetwork.decode(in),
-        in.flag("seed") ? in.bytes(SEED_SIZE, "seed") : null,
+        network,
+        seedKind > 0 ? in.bytes(SEED_SIZE, "seed") : null,
         new PolicyVersion(in.u32("epoch"), in.u32("version"), Bytes.EMPTY),
         decodeAddresses(in),
-        in.bytes(in.remaining(), "policy"));
+        in.bytes(in.remaining(), "policy"),
+        seedKind == APPLICANTS_SEED);
   }
 
   /** Writes a count and each address as text. */

@@ -8,6 +8,7 @@ import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.PrivateFiles;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.RightPattern;
 import java.io.IOException;
@@ -102,7 +103,13 @@ public final class MemberCommand {
     } else {
       printNamed(owner, names, invitations);
     }
-    advise(owner, invitations.get(0), role, PASSWORD_ADVICE);
+    advise(
+        owner,
+        invitations.get(0),
+        role,
+        role.equals(Policy.APPLICANT_ROLE)
+            ? "This invitation only permits to apply to an enroller, so it may go into a factory image."
+            : PASSWORD_ADVICE);
   }
 
   private static void makeWritable(Path directory) throws IOException {

@@ -78,6 +78,7 @@ final class EnrolmentClient {
   void refusedByPeer(long nowMillis) {
     if (settings.applies() && state.applicant() == null && nowMillis >= notAgainBefore) {
       notAgainBefore = nowMillis + AGAIN_MILLIS;
+      problem = "a peer has refused its grant, so it asks whether it may apply again";
       state.setApplicant(store.invitationCertificate());
     }
   }

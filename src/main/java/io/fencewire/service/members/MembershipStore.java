@@ -110,10 +110,13 @@ public final class MembershipStore {
           && stored.self().isEnrolled()
           && stored.self().identity().equals(node.peerId())
           && (applies || !invitation.lowest().isAfter(stored.lowest()));
+      if (invitation.isForApplicants() && !applies && !keepsGrant) {
+        throw new IOException(
+            "network.invitation only permits to apply to an enroller; set network.enrolCode or network.enrollers too");
+      }
       MemberCertificate certificate =
           stored != null && keepsGrant ? stored.self().certificate() : invited;
       // A stored policy stays in force, also if the invitation is newer.
-
       file = new MembershipFile(
           invitation.network(),
           invitation.addresses(),

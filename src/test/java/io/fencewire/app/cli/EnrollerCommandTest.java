@@ -121,6 +121,8 @@ class EnrollerCommandTest {
           .map(line -> line.split(" ", -1)[1])
           .toList();
 
+      assertThatThrownBy(() -> fleet.start(fleet.options("bare", Preset.DEVICE, image)))
+          .hasMessageContaining("only permits to apply");
       Node device = fleet.start(device("first", image, codes.get(0)));
       assertThat(await(device.network().membership().enrolled()).name()).isEqualTo("acme/oslo/1");
       MessageId order = await(device
