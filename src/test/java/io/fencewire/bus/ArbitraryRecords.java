@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.RandomMessages;
@@ -45,6 +46,7 @@ final class ArbitraryRecords {
       entry(String.class, ArbitraryRecords::text),
       entry(Bytes.class, random -> Bytes.wrap(bytes(random, random.nextInt(300)))),
       entry(PeerId.class, random -> PeerId.of(bytes(random, PeerId.SIZE))),
+      entry(Issuer.class, ArbitraryRecords::issuer),
       entry(ListenAddress.class, ArbitraryRecords::address),
       entry(HostAddress.class, any -> new HostAddress("a-1.example", 1 + any.nextInt(65_535))),
       entry(KnownAddress.class, ArbitraryRecords::known),
@@ -180,5 +182,16 @@ final class ArbitraryRecords {
     byte[] bytes = new byte[count];
     random.nextBytes(bytes);
     return bytes;
+  }
+
+  private static Issuer issuer(RandomGenerator random) {
+    PeerId key = PeerId.of(bytes(random, PeerId.SIZE));
+    return random.nextBoolean()
+        ? Issuer.of(key)
+        : new Issuer(
+            key,
+            random.nextInt(1, 1_000_000),
+            random.nextInt(1, 1_000),
+            "oslo/" + random.nextInt(100));
   }
 }
