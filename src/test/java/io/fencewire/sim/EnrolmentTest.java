@@ -242,6 +242,18 @@ class EnrolmentTest {
   }
 
   @Test
+  void anEnrollerWhoseSerialTwoDevicesHaveGrantsNoFurtherName() {
+    net.start();
+    SimApplicant honest = enrol(NAME, new CodeOptions());
+    SimApplicant twin = new SimApplicant(net.fleet, addresses++, null);
+    twin.forge(PresetOwner.ENROLLER_KEY, Objects.requireNonNull(honest.grant()));
+    twin.start();
+    net.run(90);
+
+    assertThat(cause(net.office)).contains("two devices have its serial 1");
+  }
+
+  @Test
   void theOwnerSuspendsResumesAndRemovesDevicesByTheirNames() {
     net.start();
     List<SimApplicant> devices = Stream.of("a", "b", "c")

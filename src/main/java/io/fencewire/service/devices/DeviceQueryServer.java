@@ -149,16 +149,23 @@ final class DeviceQueryServer {
 
   /** The highest serial of an enroller that the list has. */
   private Future<JsonObject> lastGrant(PeerId enroller) {
-    return scan((judge, rows) -> JsonObject.of(
-        "serial",
-        grantsIn(rows)
-            .map(EnrolledNode::grant)
-            .filter(grant -> grant.key().equals(enroller))
-            .mapToLong(Issuer::serial)
-            .max()
-            .orElse(0),
-        "isComplete",
-        judge.knowsAllHubs() && (!judge.hubs().isEmpty() || judge.hasMetItsHubs())));
+    return scan((judge, rows) -> {
+      Set<Long> serials = new HashSet<>();
+      List<EnrolledNode> nodes = grantsIn(rows)
+          .filter(node -> node.grant().key().equals(enroller))
+          .distinct()
+          .toList();
+      return JsonObject.of(
+          "serial",
+              nodes.stream().mapToLong(node -> node.grant().serial()).max().orElse(0),
+          "repeated",
+              nodes.stream()
+                  .mapToLong(node -> node.grant().serial())
+                  .filter(serial -> !serials.add(serial))
+                  .findFirst()
+                  .orElse(0),
+          "isComplete", judge.knowsAllHubs() && (!judge.hubs().isEmpty() || judge.hasMetItsHubs()));
+    });
   }
 
   /** A hub that has just connected may not be among the known ones yet. */

@@ -50,7 +50,8 @@ final class EnrollerService {
 
   private static final int UNDECIDED_MAX = 1_024;
   private static final long AUDIT_MILLIS = 10_000;
-  private static final long START_MILLIS = 20_000;
+  private static final long START_MILLIS = 25_000;
+  private static final int PARTIAL_AUDITS_MAX = 15;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -64,6 +65,10 @@ final class EnrollerService {
   private Future<?> handler = Future.failedFuture("it has no handler yet");
   private Future<?> auditing = Future.succeededFuture();
   private final Promise<Void> firstAudit = Promise.promise();
+  // Whether a hub with a complete list has agreed with the ledger since the start.
+  private boolean isConfirmed;
+  private int partialAudits;
+  private long ticks;
   private String auditProblem = "no hub has answered yet";
   // Why the ledger can't be trusted any more; empty if it can.
   private String defect = "";
@@ -103,8 +108,10 @@ final class EnrollerService {
     return policy == null ? null : policy.enroller(key.peerId());
   }
 
-  /** Call it each second. Until hubs with a complete list have confirmed the ledger, it asks them again. */
-  void tick(boolean isAuditDue) {
+  /** Call it each second. */
+  void tick() {
+    // Each audit reads the whole device list, so only the wait for the first one asks every second.
+    boolean isAuditDue = ++ticks % (isConfirmed ? 60 : isAudited() ? 10 : 1) == 0;
     EnrollerEntry entry = entry();
     if (entry == null || state.denial(Right.HANDLE, entry.topic()) != null) {
       return;
@@ -112,10 +119,7 @@ final class EnrollerService {
     if (handler.failed()) {
       handler = PeerNetwork.of(vertx, bus.addresses().node()).handle(entry.topic(), this::answer);
     }
-    if (auditing.isComplete()
-        && defect.isEmpty()
-        && !entry.isRetired()
-        && (isAuditDue || !isAudited())) {
+    if (auditing.isComplete() && defect.isEmpty() && !entry.isRetired() && isAuditDue) {
       auditing = audit();
     }
   }
@@ -135,10 +139,19 @@ final class EnrollerService {
                 + ", and its ledger ends at " + ledger.serials()
                 + ". The ledger was lost or restored, or another machine has its key");
           }
-          // An enroller that has worked before goes on while one hub is down.
-          if (reply.getBoolean("isWithoutList", false)
+          if (reply.getLong("repeated", 0L) > 0) {
+            stopGranting("two devices have its serial " + reply.getLong("repeated")
+                + ". The ledger was restored, or somebody else has its key");
+          }
+          isConfirmed |=
+              reply.getBoolean("isWithoutList", false) || reply.getBoolean("isComplete", false);
+          // A hub that was restored with the ledger has a list that is just as old. So an enroller
+          // that has worked before first
+          // waits for the other hubs too, and then goes on without one that is down.
+          if (isConfirmed
               || (reply.containsKey("serial")
-                  && (reply.getBoolean("isComplete") || ledger.serials() > 0))) {
+                  && ledger.serials() > 0
+                  && ++partialAudits > PARTIAL_AUDITS_MAX)) {
             firstAudit.tryComplete();
           }
           auditProblem = reply.getString("error", "a hub has not answered yet");
@@ -156,7 +169,7 @@ final class EnrollerService {
       return "this node's policy does not list the enroller of network.enrollerKey";
     }
     String why = entry.isRetired()
-        ? "the owner has retired it"
+        ? "the owner has retired it. Take network.enrollerKey out of this node's configuration"
         : state.denial(Right.HANDLE, entry.topic()) != null
             ? "only an active node of the role '" + entry.hostRole() + "' may answer for it"
             : !defect.isEmpty()

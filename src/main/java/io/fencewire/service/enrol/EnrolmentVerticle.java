@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 public final class EnrolmentVerticle extends VerticleBase {
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(8);
-  private static final int AUDIT_TICKS = 60;
 
   private final String node;
   private final MembershipStore store;
@@ -51,7 +50,6 @@ public final class EnrolmentVerticle extends VerticleBase {
   private EnrolmentClient client;
   private @Nullable EnrollerService enroller;
   private Runnable removeHealthCheck = () -> {};
-  private long ticks;
 
   /**
    * For the node with this name.
@@ -115,8 +113,8 @@ public final class EnrolmentVerticle extends VerticleBase {
         .compose(alone -> service.start())
         .compose(loaded -> {
           enroller = service;
-          service.tick(true);
-          vertx.setPeriodic(1_000, timer -> service.tick(++ticks % AUDIT_TICKS == 0));
+          service.tick();
+          vertx.setPeriodic(1_000, timer -> service.tick());
           return bus.listenInJson(
                   bus.addresses().enroller(),
                   message -> bus.call(() -> service.createCodes((JsonObject) message.body()))
@@ -144,6 +142,9 @@ public final class EnrolmentVerticle extends VerticleBase {
   }
 
   private void onEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected) {
+      client.admitted();
+    }
     if (event instanceof PeerEvent.Abandoned end
         && end.reason() == CloseReason.NOT_ADMITTED
         && end.origin() == CloseOrigin.PEER) {
