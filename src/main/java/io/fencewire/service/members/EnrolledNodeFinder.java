@@ -1,5 +1,7 @@
 package io.fencewire.service.members;
 
+import io.fencewire.api.DevicePage;
+import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.policy.EnrolledNode;
@@ -28,57 +30,78 @@ final class EnrolledNodeFinder {
   private static final Duration HUB_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration ENROLLER_TIMEOUT = Duration.ofSeconds(5);
 
+  private final PolicyPublisher publisher;
   private final MemberClient client;
   private final Consumer<String> warnings;
 
-  EnrolledNodeFinder(MemberClient client, Consumer<String> warnings) {
-    this.client = client;
+  EnrolledNodeFinder(PolicyPublisher publisher, Consumer<String> warnings) {
+    this.publisher = publisher;
+    this.client = publisher.client();
     this.warnings = warnings;
   }
 
   /** The nodes of one enroller with these names or identities, or without any all of them. It fails unless a hub or the enroller has answered. */
   Future<List<EnrolledNode>> find(EnrollerEntry enroller, List<String> members) {
-    return client.connections().compose(all -> {
-      List<Future<List<EnrolledNode>>> hubs = all.stream()
-          .filter(one -> !one.isRelayed())
-          .map(hub -> read(
+    return publisher
+        .awaitDials()
+        .compose(dialled -> warnOfMissingHub())
+        .compose(warned -> client.connections())
+        .compose(all -> {
+          List<Future<List<EnrolledNode>>> hubs = all.stream()
+              .filter(one -> !one.isRelayed())
+              .map(hub -> read(
+                  enroller,
+                  members,
+                  query -> client.network().request(hub.peer(), HUB_TOPIC, query, HUB_TIMEOUT)))
+              .toList();
+          Future<List<EnrolledNode>> ledger = read(
               enroller,
               members,
-              query -> client.network().request(hub.peer(), HUB_TOPIC, query, HUB_TIMEOUT)))
-          .toList();
-      Future<List<EnrolledNode>> ledger = read(
-          enroller,
-          members,
-          query -> client
-              .network()
-              .request(
-                  enroller.topic(),
-                  query,
-                  new PeerRequestOptions().setTimeout(ENROLLER_TIMEOUT).setIdempotent(true)));
-      List<Future<List<EnrolledNode>>> answers =
-          Stream.concat(hubs.stream(), Stream.of(ledger)).toList();
-      return Future.join(answers).transform(end -> {
-        if (answers.stream().allMatch(Future::failed)) {
-          return Future.failedFuture(new IllegalStateException(
-              "nothing was changed: neither a hub nor enroller '" + enroller.name()
-                  + "' has listed its grants: " + answers.get(0).cause().getMessage()));
-        }
-        if (ledger.failed()) {
-          warnings.accept(
-              "enroller '" + enroller.name()
-                  + "' has not answered, so a device that has its grant and has never connected is left out");
-        } else if (hubs.stream().allMatch(Future::failed)) {
-          warnings.accept("no hub has answered, so only the grants in the ledger of enroller '"
-              + enroller.name() + "' are known");
-        }
-        return Future.succeededFuture(answers.stream()
-            .filter(Future::succeeded)
-            .flatMap(one -> one.result().stream())
-            .distinct()
-            .sorted(Comparator.comparingLong(node -> node.grant().serial()))
-            .toList());
-      });
-    });
+              query -> client
+                  .network()
+                  .request(
+                      enroller.topic(),
+                      query,
+                      new PeerRequestOptions().setTimeout(ENROLLER_TIMEOUT).setIdempotent(true)));
+          List<Future<List<EnrolledNode>>> answers =
+              Stream.concat(hubs.stream(), Stream.of(ledger)).toList();
+          return Future.join(answers).transform(end -> {
+            if (answers.stream().allMatch(Future::failed)) {
+              return Future.failedFuture(new IllegalStateException(
+                  "nothing was changed: neither a hub nor enroller '" + enroller.name()
+                      + "' has listed its grants: " + answers.get(0).cause().getMessage()));
+            }
+            if (ledger.failed()) {
+              warnings.accept(
+                  "enroller '" + enroller.name()
+                      + "' has not answered, so a device that has its grant and has never connected is left out");
+            } else if (hubs.stream().allMatch(Future::failed)) {
+              warnings.accept("no hub has answered, so only the grants in the ledger of enroller '"
+                  + enroller.name() + "' are known");
+            }
+            return Future.succeededFuture(answers.stream()
+                .filter(Future::succeeded)
+                .flatMap(one -> one.result().stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(node -> node.grant().serial()))
+                .toList());
+          });
+        });
+  }
+
+  /** Hubs share their lists, so a grant is left out only if a hub has not done that. */
+  private Future<?> warnOfMissingHub() {
+    return client
+        .network()
+        .devices(new DeviceQuery().setPageSize(1))
+        .map(DevicePage::isComplete)
+        .otherwise(false)
+        .onSuccess(isComplete -> {
+          if (!isComplete) {
+            warnings.accept(
+                "a hub has not shared its device list, so a device that only that hub knows may be left out; repeat the command when all hubs run");
+          }
+        });
   }
 
   private static Future<List<EnrolledNode>> read(

@@ -65,7 +65,7 @@ public final class FleetSession {
     this.owner = owner;
     this.writer = writer;
     this.validity = validity;
-    this.finder = new EnrolledNodeFinder(owner.publisher().client(), this::warn);
+    this.finder = new EnrolledNodeFinder(owner.publisher(), this::warn);
   }
 
   private void warn(String text) {
@@ -183,8 +183,7 @@ public final class FleetSession {
     List<String> repeated = nodes.stream()
         .filter(node -> !seen.add(node.grant().serial())
             || !seen.add(List.of(node.grant().name(), node.grant().generation())))
-        .map(node -> node.identity() + " with serial " + node.grant().serial() + " and the name '"
-            + enroller.prefix() + node.grant().name() + "'")
+        .map(this::describe)
         .toList();
     if ((nodes.isEmpty() || !repeated.isEmpty()) && !options.isForce()) {
       throw new IllegalArgumentException(
@@ -198,8 +197,50 @@ public final class FleetSession {
         nodes.stream().map(node -> node.digest(store.policy().network())).toList());
     return writer
         .connect()
+        .compose(done -> compareWithKnown(enroller, nodes))
         .compose(done -> writer.publish(writer.draft().enrollers().seal(name, seal), List.of(seal)))
         .compose(done -> session.finish());
+  }
+
+  /** Refuses grants that nobody knows, because the list may be that of another enroller. Names the devices that a seal shuts out. */
+  private Future<Void> compareWithKnown(EnrollerEntry enroller, Set<EnrolledNode> sealed) {
+    return finder
+        .find(enroller, List.of())
+        .recover(problem -> {
+          if (!options.isForce()) {
+            return Future.failedFuture(problem);
+          }
+          warn(
+              "no hub and no ledger has answered, so it is unknown which devices the seal shuts out");
+          return Future.succeededFuture(List.of());
+        })
+        .map(found -> {
+          Set<EnrolledNode> known = Set.copyOf(found);
+          List<String> unknown = sealed.stream()
+              .filter(node -> !known.contains(node))
+              .map(this::describe)
+              .toList();
+          if (!unknown.isEmpty() && !options.isForce()) {
+            throw new IllegalArgumentException(
+                "nothing was changed: no hub and no ledger knows these grants of enroller '"
+                    + enroller.name() + "'. Check that the list is its own, or force it:"
+                    + some(unknown));
+          }
+          List<String> omitted = found.stream()
+              .filter(node -> !sealed.contains(node) && stateOf(node) == MemberState.ACTIVE)
+              .map(this::describe)
+              .toList();
+          if (!omitted.isEmpty()) {
+            warn("the seal shuts out these devices; to keep one, seal again with its line:"
+                + some(omitted));
+          }
+          return null;
+        });
+  }
+
+  private String describe(EnrolledNode node) {
+    return node.identity() + " with serial " + node.grant().serial() + " and the name '"
+        + nameOf(node) + "'";
   }
 
   /** Suspends, resumes or removes the enrolled ones among these members, all with the same policies. A name stands for all its generations. */
