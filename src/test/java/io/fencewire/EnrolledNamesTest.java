@@ -2,9 +2,11 @@ package io.fencewire;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.api.CodeOptions;
 import io.fencewire.api.DeadLetter;
+import io.fencewire.api.EnrolledDevice;
 import io.fencewire.api.EnrollerOptions;
 import io.fencewire.api.FileReference;
 import io.fencewire.api.FileStatus;
@@ -16,6 +18,7 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.TopicPattern;
+import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Policy;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -26,11 +29,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node has stored of enrolled authors still has their names after a restart, and a purge still finds it. */
+/** What real nodes have stored of enrolled authors keeps its names and its verdicts, over restarts, purges and seals. */
 @Tag("slow")
 class EnrolledNamesTest {
   @TempDir
@@ -55,6 +60,74 @@ class EnrolledNamesTest {
             "audit",
             new ReaderOptions().setMaxAttempts(1),
             message -> Future.failedFuture("no paper")));
+  }
+
+  @Test
+  void aDeviceThatASealOmitsReportsItsOutboxAsRevokedAndTheOwnerCanApproveThat() {
+    try (FleetFixture fleet = new FleetFixture(folder)) {
+      List<String> warnings = new CopyOnWriteArrayList<>();
+      NetworkOwner owner =
+          fleet.owner.with(new OwnerOptions().setForce(true).setWarningHandler(warnings::add));
+      await(owner.upgrade(3));
+      String image = await(owner.invite("image", Policy.APPLICANT_ROLE));
+      Node north = startEnroller(fleet, owner, "north");
+      Node south = startEnroller(fleet, owner, "south");
+      Node kept = fleet.start(device(fleet, "kept", image, north));
+      Node omitted = fleet.start(device(fleet, "omitted", image, north));
+      Stream.of(kept, omitted)
+          .forEach(device -> await(device.network().membership().enrolled()));
+      List<EnrolledDevice> valid = await(owner.enrolledDevices("north")).stream()
+          .filter(one -> one.identity().equals(kept.identity()))
+          .toList();
+      assertThatThrownBy(
+              () -> await(fleet.owner.with(new OwnerOptions()).sealEnroller("south", valid)))
+          .hasMessageContaining("no hub and no ledger knows");
+      await(owner.sealEnroller("north", valid));
+      assertThat(warnings)
+          .anyMatch(text -> text.contains("shuts out") && text.contains("acme/omitted"));
+      fleet.until(
+          "it says why it is refused",
+          () -> await(omitted.health()).causes().getOrDefault("enrolment", "").contains("seal"));
+      MessageId waiting =
+          await(omitted.network().publish("orders/acme/omitted", Buffer.buffer("1")));
+      await(omitted.close());
+
+      FencewireOptions options = device(fleet, "omitted", image, south);
+      Node again = fleet.start(options);
+      fleet.until("it is connected", () -> !await(again.network().peers()).isEmpty());
+      await(again.close());
+      Node restarted = fleet.start(options);
+
+      fleet.until(
+          "its message is held back", () -> !await(owner.heldBack()).batches().isEmpty());
+      await(owner.approve(await(owner.heldBack()).fingerprint()));
+      Set<MessageId> handled = ConcurrentHashMap.newKeySet();
+      await(south
+          .network()
+          .topics(TopicPattern.of("orders/*"))
+          .consume(
+              "billing",
+              message -> Future.succeededFuture(handled.add(message.id())).mapEmpty()));
+      fleet.until("the group gets it", () -> handled.contains(waiting));
+      await(restarted.close());
+    }
+  }
+
+  private static Node startEnroller(FleetFixture fleet, NetworkOwner owner, String name) {
+    String key = await(
+        owner.addEnroller(new EnrollerOptions(name, "station", "acme/").setHostRole("backend")));
+    return fleet.start(fleet.invite("backend", List.of(name)).get(0).setEnrollerKey(key));
+  }
+
+  private static FencewireOptions device(
+      FleetFixture fleet, String name, String image, Node enroller) {
+    return fleet
+        .options(name, Preset.DEVICE, image)
+        .setEnrolCode(await(enroller
+                .network()
+                .enroller()
+                .createCodes(List.of("acme/" + name), new CodeOptions()))
+            .get(0));
   }
 
   @Test

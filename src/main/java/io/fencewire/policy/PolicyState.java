@@ -52,6 +52,7 @@ public final class PolicyState {
   // The policy of a node that has no grant yet. Only its handshakes use it.
   private volatile Authorizer candidate = Authorizer.JOINING;
   private volatile boolean isEdge;
+  private volatile boolean hasFormerGrant;
   private volatile Authorizer current = Authorizer.JOINING;
   private volatile boolean isFrozen;
   private volatile Predicate<PolicyVersion> forkCheck = version -> false;
@@ -109,6 +110,11 @@ public final class PolicyState {
   public void setApplicant(@Nullable MemberCertificate certificate) {
     applicant =
         certificate == null ? null : new MemberNode(self.identity(), certificate, self.isReplica());
+  }
+
+  /** A node that has had another grant needs every seal and manifest, to judge the messages that it has signed with that one. */
+  public void setFormerGrant(boolean value) {
+    hasFormerGrant = value;
   }
 
   /** This node has stored a verified grant. */
@@ -283,7 +289,7 @@ public final class PolicyState {
   /** Which manifests and seals this node needs. An edge node gets no batch on a topic that it may not read. */
   private Predicate<Manifest.Name> needs(Policy policy) {
     MemberStatus member = policy.member(self.identity(), ownIssuer);
-    if (!isEdge || policy.format() < 3 || member.equals(Policy.OWNER)) {
+    if (!isEdge || hasFormerGrant || policy.format() < 3 || member.equals(Policy.OWNER)) {
       return name -> true;
     }
     ReadScope scope =

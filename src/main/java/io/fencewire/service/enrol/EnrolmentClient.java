@@ -39,6 +39,8 @@ final class EnrolmentClient {
   private String problem = "no hub or gateway has answered yet";
   // The enroller's last answer, if that was a refusal.
   private String refusal = "";
+  // Why its peers refuse its grant, if it can't apply again either.
+  private String exclusion = "";
   private long notAgainBefore = Long.MIN_VALUE;
 
   EnrolmentClient(
@@ -59,7 +61,7 @@ final class EnrolmentClient {
 
   /** Why the node has no grant; empty if it does not apply. */
   String finding() {
-    return state.applicant() == null ? "" : "this node is not enrolled: " + problem;
+    return state.applicant() == null ? exclusion : "this node is not enrolled: " + problem;
   }
 
   /** The reason, if the enroller's last answer was a refusal; else empty. */
@@ -72,6 +74,11 @@ final class EnrolmentClient {
       LOG.warn("{}: this node is not enrolled, and keeps applying: {}", node, latest);
     }
     problem = latest;
+  }
+
+  /** A peer has admitted this node. */
+  void admitted() {
+    exclusion = "";
   }
 
   /** A hub has refused this node. It may have missed the policy with a seal, which an applicant gets. */
@@ -100,6 +107,11 @@ final class EnrolmentClient {
         && (own.seal() == null
             || enroller == null
             || !own.member(Objects.requireNonNull(grant)).isActive())) {
+      exclusion =
+          own.seal() != null && own.member(Objects.requireNonNull(grant)).isActive()
+              ? "a peer has refused this node, so the seal of enroller '" + own.name()
+                  + "' omits it. Give it a code of another enroller, or seal that one again"
+              : "";
       state.setApplicant(null); // it is suspended or removed, or no other enroller is open to it
       return Future.succeededFuture(Bytes.EMPTY);
     }
@@ -109,6 +121,9 @@ final class EnrolmentClient {
               ? "the enroller of its code"
               : "the enrollers " + settings.enrollers())
           + ", or the owner has retired that");
+      refusal = policy.enrollers().stream().anyMatch(settings::hasCodeOf)
+          ? "the owner has retired the enroller of its code; give it a code of another one"
+          : "";
       return Future.succeededFuture(Bytes.EMPTY);
     }
     if (application != null && application.enroller().equals(enroller.key())) {

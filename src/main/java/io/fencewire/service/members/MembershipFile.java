@@ -18,17 +18,31 @@ import java.util.List;
  * @param self in an owner's folder, the owner key without a certificate
  * @param lowest no older policy is taken
  * @param policy empty if none has arrived
+ * @param hasFormerGrant whether an enroller has replaced an earlier grant of this node
  */
 public record MembershipFile(
     PrivateNetwork network,
     List<DialTarget> addresses,
     MemberNode self,
     PolicyVersion lowest,
-    Bytes policy) {
+    Bytes policy,
+    boolean hasFormerGrant) {
   /** The file's name. */
   public static final String NAME = "membership";
 
   private static final String HEAD = "fwmember";
+
+  /** It stands before the policy, whose first byte is a small format number. */
+  private static final int FORMER_GRANT = 255;
+
+  MembershipFile(
+      PrivateNetwork network,
+      List<DialTarget> addresses,
+      MemberNode self,
+      PolicyVersion lowest,
+      Bytes policy) {
+    this(network, addresses, self, lowest, policy, false);
+  }
 
   byte[] encode() {
     ByteWriter out = StateFileCodec.begin(HEAD);
@@ -36,7 +50,7 @@ public record MembershipFile(
     Invitation.encodeAddresses(addresses, out);
     self.encode(out);
     lowest.encode(out);
-    return StateFileCodec.finish(out.bytes(policy));
+    return StateFileCodec.finish((hasFormerGrant ? out.u8(FORMER_GRANT) : out).bytes(policy));
   }
 
   static MembershipFile decode(byte[] bytes) throws WireException {
@@ -51,15 +65,22 @@ public record MembershipFile(
   }
 
   private static MembershipFile decode(ByteReader in) throws WireException {
+    PrivateNetwork network = PrivateNetwork.decode(in);
+    List<DialTarget> addresses = Invitation.decodeAddresses(in);
+    MemberNode self = MemberNode.decode(in);
+    PolicyVersion lowest = PolicyVersion.decode(in);
+    Bytes rest = in.bytes(in.remaining(), "policy");
+    boolean hasFormerGrant = rest.size() > 0 && ByteReader.of(rest).u8("mark") == FORMER_GRANT;
     return new MembershipFile(
-        PrivateNetwork.decode(in),
-        Invitation.decodeAddresses(in),
-        MemberNode.decode(in),
-        PolicyVersion.decode(in),
-        in.bytes(in.remaining(), "policy"));
+        network,
+        addresses,
+        self,
+        lowest,
+        rest.slice(hasFormerGrant ? 1 : 0, rest.size()),
+        hasFormerGrant);
   }
 
   MembershipFile with(Bytes other) {
-    return new MembershipFile(network, addresses, self, lowest, other);
+    return new MembershipFile(network, addresses, self, lowest, other, hasFormerGrant);
   }
 }

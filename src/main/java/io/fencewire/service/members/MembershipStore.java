@@ -122,7 +122,8 @@ public final class MembershipStore {
           invitation.addresses(),
           new MemberNode(node.peerId(), certificate, isReplica),
           stored != null && stored.policy().size() > 0 ? stored.lowest() : invitation.lowest(),
-          stored == null ? Bytes.EMPTY : stored.policy());
+          stored == null ? Bytes.EMPTY : stored.policy(),
+          stored != null && stored.hasFormerGrant());
     } else if (stored == null) {
       return null;
     } else if (stored.self().identity().equals(node.peerId())) {
@@ -131,7 +132,8 @@ public final class MembershipStore {
           stored.addresses(),
           new MemberNode(node.peerId(), stored.self().certificate(), isReplica),
           stored.lowest(),
-          stored.policy());
+          stored.policy(),
+          stored.hasFormerGrant());
     } else {
       throw new IOException(folder + " belongs to the node " + stored.self().identity()
           + ", and this one has another key; set network.invitation");
@@ -168,6 +170,7 @@ public final class MembershipStore {
       boolean awaitsGrant)
       throws IOException {
     MembershipStore store = new MembershipStore(guard, file, check);
+    store.state.setFormerGrant(file.hasFormerGrant());
     store.state.setApplicant(awaitsGrant ? file.self().certificate() : null);
     for (Bytes policy : List.of(file.policy(), otherPolicy)) {
       try {
@@ -242,10 +245,12 @@ public final class MembershipStore {
         file.addresses(),
         new MemberNode(file.self().identity(), certificate, file.self().isReplica()),
         file.lowest(),
-        policyBytes());
+        policyBytes(),
+        file.self().isEnrolled());
     DirectoryVersion.raise(guard, ENROLMENT_RELEASE);
     guard.snapshot(MembershipFile.NAME).write(next.encode());
     file = next;
+    state.setFormerGrant(next.hasFormerGrant());
     state.enrolled(certificate);
   }
 
