@@ -475,6 +475,11 @@ public final class PolicyEditor {
     String name = normal(member);
     if (!name.matches(IDENTITY)) {
       List<PolicyEntry> found = named(name);
+      if (found.isEmpty() && isDelegating() && enrollers().covers(name)) {
+        throw new IllegalArgumentException(
+            "the policy does not list " + shown(member)
+                + ". An enrolled device has its enroller's role, and can only be suspended, resumed or removed");
+      }
       if (found.isEmpty()) {
         throw new IllegalArgumentException("there is no member " + shown(member)
             + "; give a name from the list of members, or a node's whole identity");

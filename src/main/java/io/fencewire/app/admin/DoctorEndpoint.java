@@ -86,6 +86,11 @@ final class DoctorEndpoint {
   }
 
   private Future<CheckOutcome> connections(ConfigurationFacts facts) {
+    PolicyState policy = bus.policy();
+    if (policy != null && policy.awaitsGrant()) {
+      return Future.succeededFuture(
+          CheckOutcome.skipped("connections", "a node gets no connection before its enrolment"));
+    }
     return parts
         .ask(Role.REFRESH, new RoleQuestion.AskUplink(), RoleAnswer.UplinkAnswer.class)
         .compose(uplink -> servers()

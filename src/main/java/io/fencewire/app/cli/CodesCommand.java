@@ -73,9 +73,21 @@ public final class CodesCommand implements Callable<Integer> {
     for (int from = 0; from < names.size(); from += PAGE_SIZE) {
       List<String> page = names.subList(from, Math.min(names.size(), from + PAGE_SIZE));
       JsonObject request = JsonObject.of("names", new JsonArray(page), "replace", replaces);
-      JsonObject reply = client.post(
-          "/enroller/codes",
-          lifetime == null ? request : request.put("seconds", lifetime.toSeconds()));
+      JsonObject reply;
+      try {
+        reply = client.post(
+            "/enroller/codes",
+            lifetime == null ? request : request.put("seconds", lifetime.toSeconds()));
+      } catch (IOException | IllegalArgumentException problem) {
+        if (from > 0) {
+          admin
+              .line()
+              .getErr()
+              .println("The " + from + " codes above are valid. The names from '" + page.get(0)
+                  + "' on have none.");
+        }
+        throw problem;
+      }
       admin.print(
           reply,
           json -> IntStream.range(0, page.size())

@@ -140,14 +140,14 @@ public final class EnrollerCommand {
   @Command(
       name = "retire",
       description =
-          "Stops an enroller from taking applications. Its devices stay members. If its key may be stolen, seal it instead.",
+          "Stops an enroller from taking applications. Its devices stay members, and its unused codes end. If its key may be stolen, seal it instead.",
       mixinStandardHelpOptions = true)
   void retire(
       @Mixin OwnerPeersMixin owner,
       @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name)
       throws IOException {
     owner.change(
-        "enroller " + name + " is retired",
+        "enroller " + name + " is retired, and its unused codes have ended",
         owner.options(),
         network -> network.retireEnroller(name));
   }

@@ -171,11 +171,13 @@ public final class NodeInspector {
   }
 
   private static CheckOutcome membership(boolean isMember, @Nullable PolicyState state) {
-    return state != null
-        ? PolicyChecks.membership(state.status())
-        : CheckOutcome.skipped(
-            "membership",
-            isMember ? "the node has not started yet" : "an open network has no members");
+    return state != null && (state.awaitsGrant() || state.self().isEnrolled())
+        ? PolicyChecks.enrolment(state.status(), state.awaitsGrant())
+        : state != null
+            ? PolicyChecks.membership(state.status())
+            : CheckOutcome.skipped(
+                "membership",
+                isMember ? "the node has not started yet" : "an open network has no members");
   }
 
   private static List<CheckOutcome> ofPolicy(
@@ -185,8 +187,9 @@ public final class NodeInspector {
       @Nullable Integer metHubs) {
     Policy policy = policyOf(state);
     if (state == null || policy == null) {
-      String reason =
-          isMember ? "the node has not received a policy yet" : "an open network has no policy";
+      String reason = isMember
+          ? "the node is not admitted under a policy yet"
+          : "an open network has no policy";
       return List.of(CheckOutcome.skipped("policy", reason), CheckOutcome.skipped("hubs", reason));
     }
     String role = node.hubRole();

@@ -56,6 +56,22 @@ final class PolicyChecks {
             "fencewire member list");
   }
 
+  /** The same for a node that gets its name from an enroller. */
+  static CheckOutcome enrolment(MemberStatus self, boolean awaitsGrant) {
+    return new CheckOutcome("membership")
+        .addIf(
+            awaitsGrant,
+            NOT_ADMITTED,
+            "This node has no name yet, so no member admits it. It keeps applying to its enroller.",
+            "Its health cause 'enrolment' and its log have the last answer. See docs/reference/enrolment.md.")
+        .addIf(
+            !awaitsGrant && !self.isActive(),
+            NOT_ADMITTED,
+            "The owner has suspended or removed this enrolled node, or has sealed its enroller without it, so it can't exchange messages.",
+            "As the owner, look up its state. Resume a suspended node. A removed one needs a new data directory and a new code.",
+            "fencewire enroller grants ENROLLER");
+  }
+
   /** Peers without a hub store and forward for each other, so they must read everything. */
   static CheckOutcome rights(Policy policy, String hubRole, boolean isOfPeers) {
     List<String> unpinned = members(policy, PolicyEntry::isInvitation);
