@@ -1375,15 +1375,19 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <generatedTestSourcesDirectory>${project.build.directory}/eventbus/generated</generatedTestSourcesDirectory>
               <useIncrementalCompilation>false</useIncrementalCompilation>
             </configuration>
             <executions>
               <execution>
-                <!-- Apart from the compilation, because the generator warns of any Java after 11. -->
+                <!-- Apart from the tests, because the generator and its code cause warnings. -->
                 <id>proxies</id>
                 <configuration>
-                  <proc>only</proc>
+                  <proc>full</proc>
+                  <testIncludes>
+                    <testInclude>stock/StockService.java</testInclude>
+                    <testInclude>stock/package-info.java</testInclude>
+                  </testIncludes>
+                  <generatedTestSourcesDirectory>${project.build.directory}/eventbus/generated</generatedTestSourcesDirectory>
                   <compilerArgs combine.self="override"/>
                   <annotationProcessors>io.vertx.codegen.processor.Processor</annotationProcessors>
                   <annotationProcessorPaths combine.self="override">
