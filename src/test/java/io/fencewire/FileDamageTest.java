@@ -84,7 +84,7 @@ class FileDamageTest {
     // These are parts of an offset file, the prefixes of invitations and owners' keys, that of
     // a beacon, and the mark of a file's reference.
     Set<String> known = new HashSet<>(
-        Set.of("fwfinish", "fwmarker", "fwinv", "fwowner", "fwroot", "fwln", "fwfile"));
+        Set.of("fwfinish", "fwmarker", "fwinv", "fwenrol", "fwowner", "fwroot", "fwln", "fwfile"));
     // The admin port owns these, not a node: its tests of tokens damage and check them.
     known.addAll(Set.of("fwtokens", "fwshared"));
     Stream.of(FileKind.values()).forEach(kind -> known.add(kind.magic()));
