@@ -528,6 +528,11 @@
             <sourceFileInclude>io/fencewire/peer/*.java</sourceFileInclude>
           </sourceFileIncludes>
           <legacyMode>true</legacyMode>
+          <!-- In that mode the plugin gives no source path, and those packages import the others. -->
+          <additionalOptions>
+            <additionalOption>-sourcepath</additionalOption>
+            <additionalOption>'${project.build.sourceDirectory}'</additionalOption>
+          </additionalOptions>
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <quiet>true</quiet>
