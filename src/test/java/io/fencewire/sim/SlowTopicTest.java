@@ -84,9 +84,9 @@ class SlowTopicTest {
     return took.result();
   }
 
-  /** A segment takes from 1 to 120 ms, so the median needs many samples. */
-  private long medianStockNanos() {
-    return LongStream.generate(this::stockNanos).limit(41).sorted().toArray()[20];
+  /** A segment takes one of a few times from 1 to 120 ms. So a median jumps between them, and the mean needs many samples. */
+  private long meanStockNanos() {
+    return LongStream.generate(this::stockNanos).limit(200).sum() / 200;
   }
 
   @ParameterizedTest
@@ -98,14 +98,14 @@ class SlowTopicTest {
   })
   void anotherTopicTakesItsUsualTime(int topics, int count, int bytes, boolean isRelayed) {
     start(topics, isRelayed);
-    long usual = medianStockNanos();
+    long usual = meanStockNanos();
     for (int n = 0; n < topics; n++) {
       neverAnswer(hub, "report" + n);
       flood(hub, "report" + n, count, bytes, 600_000);
     }
     net.run(10);
 
-    assertThat(medianStockNanos()).isLessThanOrEqualTo(2 * usual);
+    assertThat(meanStockNanos()).isLessThanOrEqualTo(2 * usual);
   }
 
   @Test
