@@ -202,6 +202,22 @@ class EnrolmentTest {
   }
 
   @Test
+  void aGrantThatADeviceHasGotOutlastsAPowerLossOfItsEnroller() {
+    net.start();
+    String code = codes(new CodeOptions(), NAME).result().get(0);
+    SimApplicant first = withCode(code, null);
+    first.start();
+    net.expectWithin(10, "it has its grant", () -> first.grant() != null);
+    net.office.kill(true);
+    net.office.start();
+
+    SimApplicant second = withCode(code, null);
+    second.start();
+
+    assertThat(enrolled(second).cause()).hasMessageContaining("another key has used this code");
+  }
+
+  @Test
   void aCodeExpiresAndANameInUseNeedsAnOrderOfReplacement() {
     net.start();
     SimApplicant late = withCode(

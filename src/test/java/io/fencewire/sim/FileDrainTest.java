@@ -74,4 +74,23 @@ class FileDrainTest {
 
     assertThat(fleet.stored(other)).containsExactlyInAnyOrder("of hub0", "of hub1");
   }
+
+  /** Which JVM has the connection, and which store's catalog is read, changes with each restart. */
+  @Test
+  void aClusteredHubIsDrainedWhicheverOfItsJvmsAnswers() {
+    List<ReplicaHost> jvms = net.startClusteredHub(0, 2);
+    ReplicaHost other = net.startHub(1);
+    net.run(15);
+    for (ReplicaHost jvm : jvms) {
+      fleet.get(jvm, FileStorePair.publishing(HubRoleNetwork.NEWS, "of " + jvm, FileFleet.SIZE));
+    }
+    for (int round = 0; round < 12; round++) {
+      other.crash(false);
+      net.run(round % 3);
+      other.start();
+
+      fleet.drain(jvms.get(round % 2));
+      fleet.get(jvms.get(0), PeerNetwork::cancelHubDrain);
+    }
+  }
 }
