@@ -209,6 +209,11 @@ public record BusAddresses(String node) {
     return prefix() + "enroller";
   }
 
+  /** Where the node's enroller says how many grants it has made. */
+  public String enrollerUsage() {
+    return enroller() + ".usage";
+  }
+
   /** Where an application decides on the devices that apply without a code. */
   public String enrolmentApprover() {
     return enroller() + ".approver";

@@ -26,7 +26,12 @@ public record PolicyUsage(String unit, int used, int limit) {
                 "batches in manifests",
                 manifests.stream().mapToInt(Manifest.Name::count).sum(),
                 PolicyCodec.DIGESTS_MAX))
-        .filter(usage -> usage.used * 100L >= usage.limit * (long) NEAR_PERCENT)
+        .filter(PolicyUsage::isNearLimit)
         .toList();
+  }
+
+  /** Whether at least 80 % are used. */
+  public boolean isNearLimit() {
+    return used * 100L >= limit * (long) NEAR_PERCENT;
   }
 }

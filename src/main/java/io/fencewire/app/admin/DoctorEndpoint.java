@@ -5,6 +5,7 @@ import io.fencewire.app.doctor.ConfigurationFacts;
 import io.fencewire.app.doctor.MachineChecks;
 import io.fencewire.app.doctor.NodeInspector;
 import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleQuestion;
@@ -79,10 +80,25 @@ final class DoctorEndpoint {
                     .otherwise(problem -> CheckOutcome.unknown("heap", problem)),
                 health(),
                 peerClocks())
-            .map(live -> CheckOutcome.report(
-                    Stream.concat(stored.stream(), live.<CheckOutcome>list().stream())
-                        .toList())
-                .put("time", Instant.now().toString())));
+            .compose(live -> enroller()
+                .map(ofEnroller -> CheckOutcome.report(
+                        Stream.of(stored, live.<CheckOutcome>list(), ofEnroller)
+                            .flatMap(List::stream)
+                            .toList())
+                    .put("time", Instant.now().toString()))));
+  }
+
+  /** Most nodes have no enroller, and so no such check. */
+  private Future<List<CheckOutcome>> enroller() {
+    return new JsonBus(vertx, bus)
+        .askNear(bus.addresses().enrollerUsage(), new JsonObject(), PartClient.ANSWER_MILLIS)
+        .map(usage -> usage.isEmpty()
+            ? List.<CheckOutcome>of()
+            : List.of(
+                NodeInspector.ofEnroller(usage.getInteger("grants"), usage.getInteger("limit"))))
+        .otherwise(problem -> NodeBus.isAbsence(problem)
+            ? List.of()
+            : List.of(CheckOutcome.unknown("enroller", problem)));
   }
 
   private Future<CheckOutcome> connections(ConfigurationFacts facts) {

@@ -9,6 +9,7 @@ import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyUsage;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.MemberMarker;
@@ -95,6 +96,18 @@ public final class NodeInspector {
                 "no member has the role '" + hubRole
                     + "'; if the network has hubs, check one of them")
             : PolicyChecks.hubs(policy, hubRole, null, null));
+  }
+
+  /** Checks that a running enroller has serials left. */
+  public static CheckOutcome ofEnroller(int grants, int limit) {
+    return new CheckOutcome("enroller")
+        .addIf(
+            new PolicyUsage("grants", grants, limit).isNearLimit(),
+            FindingKind.POLICY_ALMOST_FULL,
+            "This node's enroller has made " + grants + " grants, and the policy permits " + limit
+                + ".",
+            "As the owner, add another enroller.",
+            "fencewire enroller add NAME --role ROLE --prefix PREFIX");
   }
 
   /** Checks that the root key has left the owner's directory. */

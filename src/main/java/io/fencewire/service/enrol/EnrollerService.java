@@ -162,6 +162,14 @@ final class EnrollerService {
     return firstAudit.future().isComplete();
   }
 
+  /** Its {@code grants} and their {@code limit}; empty while the policy lacks it. */
+  JsonObject usage() {
+    EnrollerEntry entry = entry();
+    return entry == null
+        ? new JsonObject()
+        : JsonObject.of("grants", ledger.serials(), "limit", entry.serialMax());
+  }
+
   /** Why it can't grant a name now; empty if it can. */
   String obstacle() {
     EnrollerEntry entry = entry();

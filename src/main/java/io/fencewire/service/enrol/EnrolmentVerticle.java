@@ -115,16 +115,20 @@ public final class EnrolmentVerticle extends VerticleBase {
           enroller = service;
           service.tick();
           vertx.setPeriodic(1_000, timer -> service.tick());
-          return bus.listenInJson(
-                  bus.addresses().enroller(),
-                  message -> bus.call(() -> service.createCodes((JsonObject) message.body()))
-                      .otherwise(problem -> JsonObject.of(
-                          "error",
-                          String.valueOf(problem.getMessage()),
-                          "isArgument",
-                          problem instanceof IllegalArgumentException))
-                      .onSuccess(message::reply))
-              .completion();
+          return Future.all(
+              bus.listenInJson(
+                      bus.addresses().enrollerUsage(), message -> message.reply(service.usage()))
+                  .completion(),
+              bus.listenInJson(
+                      bus.addresses().enroller(),
+                      message -> bus.call(() -> service.createCodes((JsonObject) message.body()))
+                          .otherwise(problem -> JsonObject.of(
+                              "error",
+                              String.valueOf(problem.getMessage()),
+                              "isArgument",
+                              problem instanceof IllegalArgumentException))
+                          .onSuccess(message::reply))
+                  .completion());
         });
   }
 

@@ -85,6 +85,8 @@ class EnrollerCommandTest {
           "acme/",
           "--depth",
           "3",
+          "--limit",
+          "1",
           "--host-role",
           "backend"));
       String image = out(owner("member", "invite", "image", "--role", "applicant"));
@@ -130,6 +132,9 @@ class EnrollerCommandTest {
           .publish("orders/acme/oslo/1", Buffer.buffer("tea"), new PublishOptions()));
       fleet.untilListed("acme/oslo/1", row -> row.sinceLastMessage().isPresent());
 
+      assertThat(run("doctor", "--admin", "" + port, "--token-file", token.toString())
+              .out())
+          .contains("has made 1 grants");
       Node copy = fleet.start(device("copy", image, codes.get(0)));
       assertThatThrownBy(() -> await(copy.network().membership().enrolled()))
           .hasMessageContaining("another key has used this code");
