@@ -865,7 +865,7 @@
           <!-- Only to compile the comparison with NATS. src/bench/nats/run gets its own copy. -->
           <groupId>io.nats</groupId>
           <artifactId>jnats</artifactId>
-          <version>2.27.0</version>
+          <version>2.26.4</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
