@@ -445,7 +445,7 @@ class DataBrowserTest {
     BROWSER.until("document.querySelector('#tabs a:not([hidden])')");
     BROWSER.value(
         "document.querySelector(`#tabs [data-tab=${document.querySelector('%s').closest('main > [data-tab]')?.dataset.tab}]`)?.click()"
-            .formatted(selector.split("[ .]", -1)[0]));
+            .formatted(selector.split("[ .:]", -1)[0]));
     BROWSER.until("document.querySelector('" + selector
         + "')?.innerText.replace(/\\s*\\t\\s*/g, '\\t').includes('" + text + "')");
   }
