@@ -16,6 +16,12 @@
 
   <dependencies>
     <dependency>
+      <!-- That of the compiler: Vert.x would bring an older one. -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <version>${kotlin.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.fencewire</groupId>
       <artifactId>fencewire</artifactId>
       <version>0.6.0</version>
