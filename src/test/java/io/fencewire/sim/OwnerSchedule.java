@@ -109,8 +109,8 @@ public final class OwnerSchedule implements Schedule {
       return Issuer.of(new ToyIdentity(device.invitation).peerId());
     }
 
-    private Grant grantOf(PeerId node, Issuer issuer) {
-      return grants.getOrDefault(node, grants.get(issuer.key()));
+    private Grant grantOf(PeerId node, @Nullable Issuer issuer) {
+      return grants.get(issuer == null || grants.containsKey(node) ? node : issuer.key());
     }
 
     private void list(OwnedFleet.Device device) {
