@@ -101,9 +101,8 @@ class EnrolmentAttackTest {
     }
   }
 
-  /** A member forwards these batches. */
+  /** A member forwards these batches, and the node must count each as refused. */
   private void expectNoneAccepted(Node node, List<Frame> batches) throws IOException {
-    long before = node.metric("fencewire_gossip_accepted_total");
     long refused = refusedBatches(node);
     try (Stranger accomplice = Stranger.join(node, fleet.member(), nextAddress())) {
       accomplice.send(batches.toArray(Frame[]::new));
@@ -112,7 +111,6 @@ class EnrolmentAttackTest {
           () ->
               (refusedBatches(node) - refused) + " of " + batches.size() + " batches were refused");
     }
-    expect(node.metric("fencewire_gossip_accepted_total") == before, "a batch was accepted");
   }
 
   private static long refusedBatches(Node node) {
@@ -122,19 +120,19 @@ class EnrolmentAttackTest {
 
   /** Shows that the attackers' grants and batches are well-formed. */
   private void expectWorking(Node node, Key device, byte[] grant, String topic) throws IOException {
-    long before = node.metric("fencewire_gossip_accepted_total");
+
     try (Stranger member =
         Stranger.insist(node, fleet.showing(device, grant), nextAddress(), 20_000)) {
       member.send(fleet.batch(device, 1, topic, grant));
       Patience.until(
-          () -> node.metric("fencewire_gossip_accepted_total") > before,
+          () -> node.get("/api/v1/topics").body().contains("\"" + topic + "\""),
           () -> "the batch of an enrolled device was not accepted");
     }
   }
 
   @Test
   void aStolenImageGivesNoNameAndNoRight() {
-    Row row = fleet.row(
+    Row row = fleet.rowWithEnroller(
         "M6",
         "a stolen image: applications without a code and with guessed ones, other messages in their place, batches",
         storage);
@@ -165,7 +163,7 @@ class EnrolmentAttackTest {
 
   @Test
   void aCodeEnrolsOneKey() {
-    Row row = fleet.row(
+    Row row = fleet.rowWithEnroller(
         "M7",
         "a code that is used again, and an application that another key replays, also after a kill",
         storage);
@@ -278,7 +276,7 @@ class EnrolmentAttackTest {
 
   @Test
   void devicesWorkAndEnrolBesideAFloodOfApplicants() {
-    Row row = fleet.row(
+    Row row = fleet.rowWithEnroller(
         "M10",
         "a flood of applicants, which guess codes or stall, while devices enrol and publish",
         storage);

@@ -26,14 +26,17 @@ final class FleetOwner {
   final Key enroller = Key.draw();
   final Key image = Key.draw();
 
-  /** A row whose node runs the enroller. */
+  /** A row whose node is a hub. */
   Row row(String id, String what, Path storage) {
     return Row.of(id, what)
         .in(owner.secret("fwinv1", owner.staff, policy(1, false)), member())
-        .with(
-            "network.enrollerKey=" + owner.secret("fwenrol1", enroller, new byte[0]),
-            "storage.retainAll=true",
-            "storage.directory=" + storage);
+        .with("storage.retainAll=true", "storage.directory=" + storage);
+  }
+
+  /** The same if that hub runs the enroller. It logs an error as soon as it meets a grant that its ledger lacks. */
+  Row rowWithEnroller(String id, String what, Path storage) {
+    return row(id, what, storage)
+        .with("network.enrollerKey=" + owner.secret("fwenrol1", enroller, new byte[0]));
   }
 
   /** If it is sealed, the seal lists no grant. */
