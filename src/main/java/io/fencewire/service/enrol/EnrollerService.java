@@ -146,8 +146,7 @@ final class EnrollerService {
           isConfirmed |=
               reply.getBoolean("isWithoutList", false) || reply.getBoolean("isComplete", false);
           // A hub that was restored with the ledger has a list that is just as old. So an enroller
-          // that has worked before first
-          // waits for the other hubs too, and then goes on without one that is down.
+          // that has worked before waits for the other hubs too, but not for one that stays down.
           if (isConfirmed
               || (reply.containsKey("serial")
                   && ledger.serials() > 0
