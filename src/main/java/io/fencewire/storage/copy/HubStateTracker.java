@@ -253,8 +253,7 @@ public final class HubStateTracker {
                 task.soon();
                 store.isAsking = false;
                 if (before != null && store.last == null) {
-                  return; // the reply continues a listing that is forgotten, so the next round asks
-                  // for all of it
+                  return; // its listing is forgotten, so the next round starts anew
                 }
                 if (answer instanceof HubStateReply reply) {
                   take(number, store, reply, sentAt);
