@@ -280,7 +280,7 @@ public final class NodeAssembly {
             environment.clocks().wallMillis())
         .withCopyDefaults(options.journal().copies())
         .withContents(contents)
-        .withBatchListener(keepsDeviceList() ? authors::added : batch -> {})
+        .withBatchListener(keepsDeviceList() ? authors::added : (batch, age) -> {})
         .savingStarts(starts == null ? number -> {} : starts::raise)
         .replicating(options.journal().givePerSecond(), history.failures()));
     for (ConfiguredTableSpec table : options.journal().rules().tables()) {

@@ -42,9 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,7 +108,7 @@ public final class GossipVerticle extends VerticleBase {
   private long givePerSecond;
   private CopyDefaults copyDefaults = CopyDefaults.NONE;
   private ContentIndex contents = new ContentIndex();
-  private Consumer<Batch> batchListener = batch -> {};
+  private ObjLongConsumer<Batch> batchListener = (batch, age) -> {};
   private Runnable removeHealthCheck = () -> {};
   private Runnable removeStallCheck = () -> {};
   private FailureLog failures;
@@ -194,7 +194,7 @@ public final class GossipVerticle extends VerticleBase {
   }
 
   /** Sets what is called with each verified batch that is new in the store. Call it before the start. */
-  public GossipVerticle withBatchListener(Consumer<Batch> listener) {
+  public GossipVerticle withBatchListener(ObjLongConsumer<Batch> listener) {
     batchListener = listener;
     return this;
   }

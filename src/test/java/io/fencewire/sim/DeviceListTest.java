@@ -13,6 +13,7 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.storage.file.StorageDirectory;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,6 +76,29 @@ class DeviceListTest {
           .extracting(DeviceStatus::name)
           .containsExactlyInAnyOrder("office", "instance", device.member);
     }
+  }
+
+  @Test
+  void aHubThatFetchesOldMessagesDoesNotTakeThemForASignOfTheirAuthor() {
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    PresetHost busy = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.send(device, PresetTopic.ORDERS);
+    net.run(5);
+    device.kill(true);
+    // Later orders push it out of the caches, so it can only come from a store.
+    for (int i = 0; i < 60; i++) {
+      Publication order =
+          net.fleet.ledger.create(busy, PresetTopic.ORDERS, 20_000, false, net.world.now());
+      busy.onApplication(application -> application.publish(order, false));
+      net.run(2);
+    }
+    first.wipe();
+    first.start();
+    net.run(60);
+
+    assertThat(row(first, device).sinceLastMessage().orElseThrow())
+        .isGreaterThan(Duration.ofMinutes(3));
   }
 
   @Test

@@ -21,10 +21,10 @@ public final class AuthorCollector {
   }
 
   /** The store has a new batch, whose signature is verified. A late upload counts for the time of its publish. */
-  public void added(Batch batch) {
+  public void added(Batch batch, long ageMillis) {
     // A batch with the highest age may be much older.
     if (batch.age() < Batch.AGE_MAX) {
-      add(batch, batch.age());
+      add(batch, ageMillis);
     }
   }
 

@@ -77,6 +77,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,7 @@ public final class ReplicationEngine {
    */
   private boolean needsReplicas;
 
-  private Consumer<Batch> batchListener = batch -> {};
+  private ObjLongConsumer<Batch> batchListener = (batch, age) -> {};
 
   /**
    * An empty store without a directory.
@@ -213,8 +214,8 @@ public final class ReplicationEngine {
     }
 
     @Override
-    public void added(LogIndex log, Batch batch) {
-      batchListener.accept(batch);
+    public void added(LogIndex log, Batch batch, long age) {
+      batchListener.accept(batch, age);
       pulls.gained(log, batch.number());
       if (batch.number() < log.highest()) {
         notifier.changed(log);
@@ -295,8 +296,8 @@ public final class ReplicationEngine {
     backlogs.onNeeded(hubs::lost);
   }
 
-  /** Sets what is called with each verified batch that is new in the store. */
-  public void onAdded(Consumer<Batch> listener) {
+  /** Sets what is called with each verified batch that is new in the store, and its age in milliseconds. */
+  public void onAdded(ObjLongConsumer<Batch> listener) {
     batchListener = listener;
   }
 

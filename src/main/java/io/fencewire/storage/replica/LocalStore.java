@@ -69,8 +69,8 @@ public final class LocalStore {
     /** A log has gained batches, or lost some. */
     void changed(LogIndex log, boolean hasLost);
 
-    /** A new batch is in the store. */
-    void added(LogIndex log, Batch batch);
+    /** A new batch is in the store, which was published so many milliseconds ago. */
+    void added(LogIndex log, Batch batch, long age);
 
     /** Batches of a log are due for another validation. */
     void retry(LogIndex log);

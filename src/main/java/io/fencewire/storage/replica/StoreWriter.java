@@ -71,7 +71,7 @@ public final class StoreWriter {
     }
     log.arrivedLive(clock.now());
     log.holesChanged(clock.tick());
-    add(log, batch);
+    add(log, batch, batch.age());
     gossip.added(batch, false);
     return order;
   }
@@ -227,13 +227,13 @@ public final class StoreWriter {
     return Math.max(0, port.wallMillis() - age) * BatchStore.ORDER_PER_MILLI;
   }
 
-  private void add(LogIndex log, Batch batch) {
+  private void add(LogIndex log, Batch batch, long age) {
     store.revocations().accepted(batch);
     if (log.arriving(batch, () -> store.floor(log))) {
       store.resumes().refetched(log.topic());
     }
     store.update(log, false, () -> log.added(batch));
-    observer.added(log, batch);
+    observer.added(log, batch, age);
   }
 
   /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
@@ -329,7 +329,7 @@ public final class StoreWriter {
         late.stored(batch);
       }
       log.written(batch.number());
-      add(log, batch);
+      add(log, batch, fetched.age());
       gossip.added(batch.aged(fetched.age()), true);
       log.resume().markFetched(batch.number(), order);
       gossip.fetched(batch.aged(fetched.age()), order);
