@@ -366,7 +366,7 @@ public final class PolicyState {
         || node.certificate().isAuthentic(network, node.identity(), check);
   }
 
-  /** Whether an admitted node runs a command of the present owner. */
+  /** Whether a node that this JVM has admitted runs a command of the present owner. */
   public boolean isOwner(PeerId node) {
     synchronized (nodes) {
       return current.member(node, owners.get(node)).equals(Policy.OWNER);

@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
 /** A hub of the layout is an enroller, and devices outside the cluster enrol at it. */
@@ -36,7 +37,9 @@ final class EnrolmentCases {
       leavesReplicas = true)
   static void eachCallerEnrolsDevicesAndTheOwnerEndsTheirMemberships(List<Caller> apps) {
     Fleet fleet = apps.get(0).fleet();
-    NetworkOwner owner = fleet.owner().with(new OwnerOptions().setForce(true));
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    NetworkOwner owner =
+        fleet.owner().with(new OwnerOptions().setForce(true).setWarningHandler(warnings::add));
     await(owner.upgrade(3));
     await(owner.setRole(
         new RoleOptions("station").addPublish("readings/{name}").addRead("commands/{name}")));
@@ -55,6 +58,14 @@ final class EnrolmentCases {
               first::add))
           .hasStackTraceContaining("set the key in one JVM only");
       first.forEach(jvm -> await(jvm.close()));
+      List<Node> applicant = new ArrayList<>();
+      assertThatThrownBy(() -> fleet.start(
+              "applicant",
+              Ed25519Identity.KEY_FORM,
+              jvm -> fleet.device("image", 100 + jvm).setEnrollers(List.of("north"), ""),
+              applicant::add))
+          .hasStackTraceContaining("A node that enrols runs in one JVM");
+      applicant.forEach(jvm -> await(jvm.close()));
     }
     List<Node> registry = fleet.start(
         "registry",
@@ -91,6 +102,8 @@ final class EnrolmentCases {
     await(owner.resumeAll(names.subList(1, names.size())));
     await(owner.removeAll(List.of(names.get(1))));
     List<EnrolledDevice> devices = await(owner.enrolledDevices("north"));
+    // The hubs forget a removed device, so only the ledger lists it for certain.
+    assertThat(warnings).noneMatch(warning -> warning.contains("enroller 'north'"));
     assertThat(devices).extracting(EnrolledDevice::name).containsExactlyElementsOf(names);
     assertThat(devices)
         .extracting(EnrolledDevice::state)

@@ -35,6 +35,11 @@ class SingleCaseTest {
     assertPasses("TWO_JVMS MESSAGES aRepeatedJsonSubscriptionDeliversOnce");
   }
 
+  @Test
+  void anEnrollerWithoutAServerInItsJvmAnswersTheOwner() throws IOException {
+    assertPasses("SPLIT ENROLMENT");
+  }
+
   private void assertPasses(String name) throws IOException {
     AcceptanceSuite suite = new AcceptanceSuite(Pattern.compile(name));
     suite.run(directory);

@@ -26,7 +26,7 @@ import io.fencewire.service.devices.DeviceObservation.Dismissal;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Route;
 import io.fencewire.service.devices.DeviceVerdict.Cause;
-import io.fencewire.service.presence.PeerRecorder;
+import io.fencewire.service.presence.PeerIssuerClient;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -63,7 +63,7 @@ final class DeviceQueryServer {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final PeerRecorder recorder;
+  private final PeerIssuerClient issuers;
   private final DeviceListService list;
   private final MemberLocator locator;
   private final MessageTraceService traces;
@@ -72,15 +72,10 @@ final class DeviceQueryServer {
   private @Nullable Future<RoleStats> stats;
   private long statsAt;
 
-  DeviceQueryServer(
-      Vertx vertx,
-      HubFinder finder,
-      PeerRecorder recorder,
-      DeviceListService list,
-      DiskJournal journal) {
+  DeviceQueryServer(Vertx vertx, HubFinder finder, DeviceListService list, DiskJournal journal) {
     this.vertx = vertx;
     this.bus = finder.bus();
-    this.recorder = recorder;
+    this.issuers = new PeerIssuerClient(bus, finder.network());
     this.list = list;
     this.locator = new MemberLocator(vertx, list, judge -> formatter(judge, null, this::nameOf));
     this.traces = new MessageTraceService(
@@ -100,7 +95,7 @@ final class DeviceQueryServer {
     return FutureLoops.decode(() -> in.u8("kind")).compose(kind -> switch (kind) {
       case DeviceCodec.REPORT ->
         FutureLoops.decode(() -> DeviceReport.decode(in))
-            .compose(report -> recorder.issuerOf(from).map(issuer -> {
+            .compose(report -> issuers.issuerOf(from).map(issuer -> {
               list.reported(from, issuer.orElse(null), report);
               return Buffer.buffer();
             }));
@@ -124,12 +119,10 @@ final class DeviceQueryServer {
   }
 
   private Future<Buffer> grants(PeerId from, GrantQuery query) {
-    return recorder.issuerOf(from).compose(issuer -> {
+    return issuers.isOwner(from).compose(isOwner -> {
       Policy policy = list.judge().policy().policy();
       EnrollerEntry enroller = policy == null ? null : policy.enroller(query.enroller());
-      if (policy == null
-          || enroller == null
-          || !policy.member(from, issuer.orElse(null)).equals(Policy.OWNER)) {
+      if (enroller == null || !isOwner) {
         return Future.failedFuture(
             "only the owner may list grants, and only of an enroller in this hub's policy");
       }
@@ -189,7 +182,7 @@ final class DeviceQueryServer {
     }
     return (from.equals(list.registry().self().hub())
             ? Future.succeededFuture(Optional.<Issuer>empty())
-            : recorder.issuerOf(from))
+            : issuers.issuerOf(from))
         .compose(issuer -> {
           Authorizer policy = list.judge().policy();
           String denial = switch (verb) {

@@ -75,7 +75,7 @@ public final class DeviceVerticle extends VerticleBase {
   private Future<?> startList(DiskJournal journal) {
     DeviceListService service =
         new DeviceListService(vertx, settings, journal, hubs, recorder, authors);
-    DeviceQueryServer server = new DeviceQueryServer(vertx, hubs, recorder, service, journal);
+    DeviceQueryServer server = new DeviceQueryServer(vertx, hubs, service, journal);
     return service.start().compose(loaded -> {
       list = service;
       queries = server;

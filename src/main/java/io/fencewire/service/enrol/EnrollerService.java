@@ -22,6 +22,7 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
+import io.fencewire.service.presence.PeerIssuerClient;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -55,6 +56,7 @@ final class EnrollerService {
 
   private final Vertx vertx;
   private final NodeBus bus;
+  private final PeerNetwork network;
   private final PolicyState state;
   private final SigningIdentity key;
   private final RandomGenerator random;
@@ -82,6 +84,7 @@ final class EnrollerService {
       RandomGenerator random) {
     this.vertx = vertx;
     this.bus = bus;
+    this.network = PeerNetwork.of(vertx, bus.addresses().node());
     this.state = state;
     this.key = key;
     this.random = random;
@@ -117,7 +120,7 @@ final class EnrollerService {
       return;
     }
     if (handler.failed()) {
-      handler = PeerNetwork.of(vertx, bus.addresses().node()).handle(entry.topic(), this::answer);
+      handler = network.handle(entry.topic(), this::answer);
     }
     if (auditing.isComplete() && defect.isEmpty() && !entry.isRetired() && isAuditDue) {
       auditing = audit();
@@ -191,9 +194,10 @@ final class EnrollerService {
   private Future<Buffer> answer(PeerRequest request) {
     Bytes body = Bytes.wrap(request.body().getBytes());
     if (body.size() > 0 && request.body().getByte(0) != EnrolmentApplication.KIND) {
-      return state.isOwner(request.from())
-          ? listGrants(body)
-          : Future.failedFuture("only the owner may ask for this");
+      return new PeerIssuerClient(bus, network)
+          .isOwner(request.from())
+          .compose(isOwner ->
+              isOwner ? listGrants(body) : Future.failedFuture("only the owner may ask for this"));
     }
     PeerId from = request.from();
     if (forwarded.getOrDefault(from, 0) >= FORWARDED_MAX || undecided.size() >= UNDECIDED_MAX) {

@@ -2,10 +2,8 @@ package io.fencewire.service.presence;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
-import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
@@ -14,18 +12,14 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
-import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -38,7 +32,6 @@ public final class PeerRecorder {
   /** The bus can lose events, so it also reads the connections this often. */
   private static final long REFRESH_MILLIS = 5_000;
 
-  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(1);
   private static final int PEERS_PER_MILLI = 2;
 
   private final String node;
@@ -188,23 +181,13 @@ public final class PeerRecorder {
   private Future<RecordedPeer> describe(PeerConnection connection) {
     PolicyState policy = bus.policy();
     PeerId peer = connection.peer();
-    return issuerOf(peer)
+    return new PeerIssuerClient(bus, network)
+        .issuerOf(peer)
         .map(issuer -> new RecordedPeer(
             connection,
             issuer.orElse(null),
             policy != null
                 && policy.current().member(peer, issuer.orElse(null)).equals(Policy.OWNER),
             policy != null && policy.isReplica(peer)));
-  }
-
-  /** The invitation key of a connected peer. If another JVM holds the connection, its server knows the certificate. */
-  public Future<Optional<Issuer>> issuerOf(PeerId peer) {
-    PolicyState policy = bus.policy();
-    if (policy == null || (!bus.isClustered() && policy.hasMet(peer))) {
-      return Future.succeededFuture(Optional.ofNullable(policy).map(state -> state.issuerOf(peer)));
-    }
-    return network
-        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), ISSUER_TIMEOUT)
-        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
   }
 }

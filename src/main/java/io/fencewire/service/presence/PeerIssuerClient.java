@@ -1,0 +1,40 @@
+package io.fencewire.service.presence;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Issuer;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Finds who a connected peer is. If another JVM of the node holds the connection, only its server knows the certificate. */
+public record PeerIssuerClient(NodeBus bus, PeerNetwork network) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** The invitation key in the peer's certificate; empty if it has none. */
+  public Future<Optional<Issuer>> issuerOf(PeerId peer) {
+    PolicyState policy = bus.policy();
+    if (policy == null || (!bus.isClustered() && policy.hasMet(peer))) {
+      return Future.succeededFuture(Optional.ofNullable(policy).map(state -> state.issuerOf(peer)));
+    }
+    return network
+        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), TIMEOUT)
+        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
+  }
+
+  /** Whether the peer runs a command of the present owner. */
+  public Future<Boolean> isOwner(PeerId peer) {
+    return issuerOf(peer).map(issuer -> {
+      PolicyState policy = bus.policy();
+      return policy != null
+          && policy.current().member(peer, issuer.orElse(null)).equals(Policy.OWNER);
+    });
+  }
+}
