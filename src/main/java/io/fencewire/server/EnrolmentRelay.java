@@ -23,7 +23,10 @@ record EnrolmentRelay(
   private static final long STEP_NANOS = 5_000_000_000L;
 
   /** The time for the enroller's answer. */
-  static final long ANSWER_NANOS = 10_000_000_000L;
+  private static final long ANSWER_NANOS = 10_000_000_000L;
+
+  /** The node's enrolment service has a second less, so that its timeout still reaches the applicant. */
+  static final long SERVICE_MILLIS = ANSWER_NANOS / 1_000_000 - 1_000;
 
   /** How far an enrolment is. */
   enum Phase {

@@ -28,6 +28,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.EnrolmentAnswer;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.aleo.PendingBlockRequests;
 import io.fencewire.protocol.handshake.AuthenticatedPeer;
@@ -173,11 +174,24 @@ final class ServerBus implements ServerPort {
     bus.askHere(
             bus.addresses().enrolment(bus.jvm()),
             new MemberMessage.EnrolmentStep(applicant, body),
-            EnrolmentRelay.ANSWER_NANOS / 1_000_000,
+            EnrolmentRelay.SERVICE_MILLIS,
             MemberMessage.Document.class)
         .map(MemberMessage.Document::bytes)
-        .otherwise(Bytes.EMPTY) // that closes the connection, and the applicant dials again
+        .otherwise(problem -> enrolmentFailed(applicant, problem))
         .onSuccess(reply -> inTurn(() -> server.enrolmentReplied(connection, reply, reading())));
+  }
+
+  /** The applicant logs the cause, and dials again. Its peer does not log it, because anyone with the image could fill that log. */
+  private Bytes enrolmentFailed(@Nullable PeerId applicant, Throwable problem) {
+    if (applicant != null) {
+      return EnrolmentAnswer.unreached(
+          "its peer can't forward the application: " + problem.getMessage());
+    }
+    LOG.warn(
+        "{}: a step of this node's enrolment has failed, so it applies again: {}",
+        bus.addresses().node(),
+        problem.toString());
+    return Bytes.EMPTY;
   }
 
   @Override

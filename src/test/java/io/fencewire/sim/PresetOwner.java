@@ -30,6 +30,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,7 @@ final class PresetOwner {
   private static final int ROOT_KEY = 1_000;
   private static final int OWNER_KEY = ROOT_KEY + 1;
 
+  final List<String> warnings = new ArrayList<>();
   private final PresetFleet fleet;
   private final int address;
   private final SigningIdentity root = new ToyIdentity(ROOT_KEY);
@@ -263,7 +265,11 @@ final class PresetOwner {
   private Future<?> command(
       String what, boolean isForced, Function<OwnerSession, Future<?>> command) {
     Promise<Object> result = Promise.promise();
-    last.onComplete(earlier -> run(what, new OwnerOptions().setForce(isForced), command, result));
+    last.onComplete(earlier -> run(
+        what,
+        new OwnerOptions().setForce(isForced).setWarningHandler(warnings::add),
+        command,
+        result));
     last = result.future();
     return result.future();
   }

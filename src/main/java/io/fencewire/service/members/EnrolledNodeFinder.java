@@ -1,6 +1,5 @@
 package io.fencewire.service.members;
 
-import io.fencewire.api.DevicePage;
 import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.bus.FutureLoops;
@@ -72,12 +71,13 @@ final class EnrolledNodeFinder {
                       + "' has listed its grants: " + answers.get(0).cause().getMessage()));
             }
             if (ledger.failed()) {
-              warnings.accept(
-                  "enroller '" + enroller.name()
-                      + "' has not answered, so a device that has its grant and has never connected is left out");
+              warnings.accept("enroller '" + enroller.name()
+                  + "' has not listed its grants, so devices that are removed or have never connected are left out: "
+                  + ledger.cause().getMessage());
             } else if (hubs.stream().allMatch(Future::failed)) {
               warnings.accept("no hub has answered, so only the grants in the ledger of enroller '"
-                  + enroller.name() + "' are known");
+                  + enroller.name() + "' are known"
+                  + (hubs.isEmpty() ? "" : ": " + hubs.get(0).cause().getMessage()));
             }
             return Future.succeededFuture(answers.stream()
                 .filter(Future::succeeded)
@@ -94,12 +94,14 @@ final class EnrolledNodeFinder {
     return client
         .network()
         .devices(new DeviceQuery().setPageSize(1))
-        .map(DevicePage::isComplete)
-        .otherwise(false)
-        .onSuccess(isComplete -> {
-          if (!isComplete) {
+        .map(page -> page.isComplete()
+            ? ""
+            : "a hub has not shared its device list; repeat the command when all hubs run")
+        .otherwise(problem -> "the device list can't be read: " + problem.getMessage())
+        .andThen(end -> {
+          if (!end.result().isEmpty()) {
             warnings.accept(
-                "a hub has not shared its device list, so a device that only that hub knows may be left out; repeat the command when all hubs run");
+                "a device that only one hub knows may be left out, because " + end.result());
           }
         });
   }
