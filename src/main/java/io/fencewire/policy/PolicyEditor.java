@@ -750,7 +750,7 @@ public final class PolicyEditor {
           .check();
     }
     int max = hasAdded
-        ? ADDED_BYTES_MAX + (isDelegating() ? FLEET_BYTES : 0)
+        ? addedBytesMax(isDelegating())
         : PolicyMessage.BYTES_MAX - PolicyCodec.MANIFESTS_MAX * MANIFEST_BYTES;
     if (isDelegating() && size() > max) { // then edge nodes fetch every manifest
       extension = extension("an enroller")
@@ -762,5 +762,10 @@ public final class PolicyEditor {
               + "; prune removed members, or let nodes share an invitation");
     }
     return Policy.sign(network, content(), ownerKey).withSeals(seals, null);
+  }
+
+  /** The size at which a policy takes no further addition. */
+  static int addedBytesMax(boolean isDelegating) {
+    return ADDED_BYTES_MAX + (isDelegating ? FLEET_BYTES : 0);
   }
 }

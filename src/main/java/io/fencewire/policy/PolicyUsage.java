@@ -18,7 +18,7 @@ public record PolicyUsage(String unit, int used, int limit) {
             new PolicyUsage(
                 "bytes",
                 policy.bytes().size() - manifests.size() * PolicyEditor.MANIFEST_BYTES,
-                PolicyEditor.ADDED_BYTES_MAX),
+                PolicyEditor.addedBytesMax(policy.format() > 2)),
             new PolicyUsage("roles", policy.content().roles().size(), PolicyCodec.ROLES_MAX),
             new PolicyUsage("enrollers", policy.enrollers().size(), EnrollerEntry.ENROLLERS_MAX),
             new PolicyUsage("manifests", manifests.size(), PolicyCodec.MANIFESTS_MAX),

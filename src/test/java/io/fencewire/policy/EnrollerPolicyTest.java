@@ -95,6 +95,7 @@ class EnrollerPolicyTest {
     assertThat(PolicyUsage.nearLimits(editor.sign(OWNER)))
         .extracting(PolicyUsage::unit)
         .containsExactly("bytes", "roles");
+    assertThat(PolicyUsage.nearLimits(editor.sign(OWNER)).get(0).limit()).isEqualTo(114 * 1024);
   }
 
   @Test
