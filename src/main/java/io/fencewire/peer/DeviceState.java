@@ -10,7 +10,7 @@ public enum DeviceState {
   SILENT,
   /** It has just left, or its hub does not answer or has just restarted. It may be running. */
   UNKNOWN,
-  /** It has gone, and is not known to keep its identity. A command is such a node. */
+  /** It has gone, and is not expected back: it is suspended, or is not known to keep its identity, as a command. */
   LEFT,
   /** The policy has this member, and no hub has seen a node of it. */
   NEVER_SEEN

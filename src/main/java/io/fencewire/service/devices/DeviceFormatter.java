@@ -215,7 +215,7 @@ final class DeviceFormatter {
         "It was last seen " + ago(one.seenAt()) + ", but no hub has a route to it.";
       case OVERDUE ->
         "It was last seen " + ago(one.seenAt()) + ", and has missed its daily report.";
-      case JUST_LEFT, UNCONFIRMED, ROUTE_ENDED, TEMPORARY, NEVER_SEEN ->
+      case JUST_LEFT, UNCONFIRMED, ROUTE_ENDED, TEMPORARY, SUSPENDED, NEVER_SEEN ->
         "It left " + ago(one.routeUntil()) + ": " + ending(route) + ".";
     };
   }
@@ -223,10 +223,8 @@ final class DeviceFormatter {
   /** What to check; null if nothing is wrong. */
   private @Nullable String advice(DeviceVerdict one) {
     DeviceObservation last = one.route();
-    if (one.member().state() == MemberState.SUSPENDED) {
-      return "The owner has suspended it, so no node admits it.";
-    }
-    return switch (one.cause()) {
+    return switch (one.member().state() == MemberState.SUSPENDED ? Cause.SUSPENDED : one.cause()) {
+      case SUSPENDED -> "The owner has suspended it, so no node admits it.";
       case CONNECTED, CLAIMED ->
         one.isOutboxFilling()
             ? "Its outbox is filling, so its messages don't get their copies. Check the health of each hub, and the lag of the groups."

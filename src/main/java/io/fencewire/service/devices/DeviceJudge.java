@@ -215,12 +215,15 @@ final class DeviceJudge {
     DeviceObservation route = isLive(connection)
         ? connection
         : isLive(claim) || !isLive(circuit) ? later(connection, claim) : circuit;
+    MemberStatus member = policy.member(device, issuer);
     Cause cause;
     if (isLive(connection) || isLive(circuit)) {
       cause = Cause.CONNECTED;
     } else if (isLive(claim)) {
       // A node of 0.5.0 sends no reports, so it can't be overdue.
       cause = isOverdue && report != null ? Cause.OVERDUE : Cause.CLAIMED;
+    } else if (member.state() == MemberState.SUSPENDED) {
+      cause = Cause.SUSPENDED;
     } else {
       cause = withoutRoute(route, Math.max(until(message), until(report)), seenAt);
     }
@@ -231,7 +234,7 @@ final class DeviceJudge {
     return new DeviceVerdict(
         device,
         issuer,
-        policy.member(device, issuer),
+        member,
         isTemporary ? Cause.TEMPORARY : cause,
         isLasting,
         route,

@@ -49,6 +49,8 @@ record DeviceVerdict(
     OVERDUE(DeviceState.SILENT),
     /** It has gone, and is not known to keep its identity. */
     TEMPORARY(DeviceState.LEFT),
+    /** It has no route, and no node would admit it. */
+    SUSPENDED(DeviceState.LEFT),
     /** Only the policy knows it. */
     NEVER_SEEN(DeviceState.NEVER_SEEN);
 
@@ -72,15 +74,15 @@ record DeviceVerdict(
     return reported == null ? null : (DeviceReport) reported.detail();
   }
 
-  /** The last report of a node that has left for good is no concern. */
+  /** The last report of a node that is not expected back is no concern. */
   boolean isOutboxFilling() {
     DeviceReport report = report();
-    return report != null && cause != Cause.TEMPORARY && report.isOutboxFilling();
+    return report != null && state() != DeviceState.LEFT && report.isOutboxFilling();
   }
 
   boolean isDegraded() {
     DeviceReport report = report();
-    return report != null && cause != Cause.TEMPORARY && !report.causes().isEmpty();
+    return report != null && state() != DeviceState.LEFT && !report.causes().isEmpty();
   }
 
   /** The lower it is, the sooner an operator should look. */
