@@ -77,8 +77,7 @@ class FileDamageTest {
   void theSampleIsIntactAndHasEveryKindOfFile() throws IOException {
     assertThat(check(sample)).isEmpty();
     assertThat(sample.oneOfEachKind().keySet())
-        // The sample's network has no enroller; EnrolmentTest damages a ledger.
-        .containsAll(EnumSet.complementOf(EnumSet.of(FileKind.LEDGER)))
+        .containsAll(EnumSet.allOf(FileKind.class))
         .contains(TextFileKind.values());
 
     // These are parts of an offset file, the prefixes of invitations and owners' keys, that of
@@ -187,6 +186,9 @@ class FileDamageTest {
     files.remove(FileKind.BLOB_LOSSES); // only release 5 has written it
     files.remove(FileKind.DELTA); // only a large state file has one; see StateFileStoreTest
     files.remove(FileKind.SEGMENT_LIST); // only a stop writes it, and a start does without it
+    if (stops) {
+      files.remove(FileKind.LEDGER); // nobody has heard of a code or a grant that is not on disk
+    }
     tryAll(List.copyOf(files.keySet()), (kind, copy, vertx) -> {
       WriteFault fault =
           new WriteFault(kind, copy.root().resolve(Objects.requireNonNull(files.get(kind))));
@@ -215,6 +217,7 @@ class FileDamageTest {
     SampleFiles.publishAndEvict(node);
     network.publish("orders", Buffer.buffer("order 9"));
     network.purge("manuals").compose(purged -> SampleFiles.publishFile(node, "photos", 10));
+    SampleFiles.createCodes(node, "acme/3");
     network.replay("orders").handler(order -> {});
     network.read(
         "orders", "billing", SampleFiles.billing(), order -> Future.failedFuture("no database"));
@@ -309,7 +312,12 @@ class FileDamageTest {
   /** The node has repaired its files, and has kept the damaged bytes. */
   private static void assertSetAside(FileFault fault, SampleFiles copy, boolean isDamage)
       throws IOException {
-    assertThat(Set.copyOf(check(copy))).isEqualTo(isDamage ? Set.of(Severity.SET_ASIDE) : Set.of());
+    // A ledger that has lost records stays damaged, or its enroller would repeat their serials.
+    boolean hasLostGrants = fault.isOf(FileKind.LEDGER)
+        && !Objects.equals(copy.content().get(fault.file()), sample.content().get(fault.file()));
+    Set<Severity> left =
+        hasLostGrants ? Set.of(Severity.SET_ASIDE, Severity.DAMAGED) : Set.of(Severity.SET_ASIDE);
+    assertThat(Set.copyOf(check(copy))).isEqualTo(isDamage ? left : Set.of());
 
     if (isDamage && fault.content() != null) {
       assertThat(copy.content().containsValue(fault.content()))

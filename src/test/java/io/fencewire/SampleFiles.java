@@ -4,6 +4,8 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.table;
 
+import io.fencewire.api.CodeOptions;
+import io.fencewire.api.EnrollerOptions;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.Latest;
 import io.fencewire.api.OwnerOptions;
@@ -43,7 +45,8 @@ import java.util.stream.Stream;
  * The files of a hub and its owner, with every kind among them. The hub has published eight orders. Its
  * reader began after the first, has given up the third, and has yet to get the last four.
  */
-record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitation) {
+record SampleFiles(
+    Path root, PeerId hub, PolicyVersion policy, String invitation, String enrollerKey) {
   static final int PRICES = 41;
 
   /** Many cases start their nodes concurrently in one JVM, whose pauses can exceed the default. */
@@ -69,8 +72,17 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
       await(shops.owner.setRole(new RoleOptions("hub").addRead("*")));
       await(shops.join(new FencewireOptions().setName("second"), "hub").close());
       String invitation = await(shops.owner.invite("anna", "hub"));
+      await(shops.owner.with(new OwnerOptions().setForce(true)).upgrade(3));
+      await(shops.owner.setRole(new RoleOptions("station").addRead("news")));
+      String enrollerKey =
+          await(shops.owner.addEnroller(new EnrollerOptions("north", "station", "acme/")
+              .setHostRole(shops.hub.network().membership().status().role())));
       SampleFiles sample = new SampleFiles(
-          root, shops.hub.identity(), shops.policy(shops.hub).current().version(), invitation);
+          root,
+          shops.hub.identity(),
+          shops.policy(shops.hub).current().version(),
+          invitation,
+          enrollerKey);
       await(shops.hub.close());
 
       sample.fill(shops);
@@ -83,6 +95,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
     return new FencewireOptions()
         .setKeyFile(root.resolve("hub.key").toString())
         .setStorageDirectory(root.resolve("hub").toString())
+        .setEnrollerKey(enrollerKey)
         .set("peers.addressBook", root.resolve("address-book.json").toString())
         .set("files.maxBytes", "1MiB")
         .set("presence.witness", true) // for the device list
@@ -128,6 +141,10 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
         .future();
   }
 
+  static Future<List<String>> createCodes(Node node, String... names) {
+    return node.network().enroller().createCodes(List.of(names), new CodeOptions());
+  }
+
   private void fill(PrivateNetworkFixture shops) throws IOException {
     Files.writeString(root.resolve("address-book.json"), "{\"version\":1,\"entries\":[]}");
     Node node = shops.start(options());
@@ -135,6 +152,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
     await(publishAndEvict(node));
     await(node.network().purge("weather/radar"));
 
+    await(createCodes(node, "acme/1", "acme/2"));
     await(publishFile(node, "manuals", 10));
     publish(node, "orders", "order 1");
     var reader = await(node.network()
@@ -204,7 +222,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
       Files.createDirectories(other.resolve(file).getParent());
       Files.copy(root.resolve(file), other.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
     }
-    return new SampleFiles(other, hub, policy, invitation);
+    return new SampleFiles(other, hub, policy, invitation, enrollerKey);
   }
 
   /** Its {@link FileKind} or {@link TextFileKind}. */

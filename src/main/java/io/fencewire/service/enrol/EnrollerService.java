@@ -113,6 +113,7 @@ final class EnrollerService {
 
   /** Call it each second. */
   void tick() {
+    file.retry();
     // Each audit reads the whole device list, so only the wait for the first one asks every second.
     boolean isAuditDue = ++ticks % (isConfirmed ? 60 : isAudited() ? 10 : 1) == 0;
     EnrollerEntry entry = entry();
@@ -127,7 +128,7 @@ final class EnrollerService {
     }
   }
 
-  /** A grant that the hubs know, and the ledger does not, shows that the ledger was lost or restored, or that somebody else has the key. */
+  /** A grant that the hubs know, and the ledger does not, shows that the ledger was lost or restored, or that the key was copied. */
   private Future<?> audit() {
     return new JsonBus(vertx, bus)
         .askNear(
@@ -140,11 +141,11 @@ final class EnrollerService {
           if (reply.getLong("serial", 0L) > ledger.serials()) {
             stopGranting("a hub knows its serial " + reply.getLong("serial")
                 + ", and its ledger ends at " + ledger.serials()
-                + ". The ledger was lost or restored, or another machine has its key");
+                + ". The ledger was lost or restored, or its key was copied");
           }
           if (reply.getLong("repeated", 0L) > 0) {
             stopGranting("two devices have its serial " + reply.getLong("repeated")
-                + ". The ledger was restored, or somebody else has its key");
+                + ". The ledger was restored, or its key was copied");
           }
           isConfirmed |=
               reply.getBoolean("isWithoutList", false) || reply.getBoolean("isComplete", false);

@@ -19,6 +19,7 @@ final class LedgerFile {
   private final AppendFile file;
   private final String name;
   private final CoalescingQuery<Void> writes = new CoalescingQuery<>(this::write);
+  private Future<Void> lastWrite = Future.succeededFuture();
   private volatile boolean exists;
 
   LedgerFile(Vertx vertx, DiskJournal journal, PeerId enroller, EnrolmentLedger ledger) {
@@ -51,7 +52,15 @@ final class LedgerFile {
 
   /** Completes when all changes so far are fsynced. After a failure, the next call repeats them. */
   Future<Void> save() {
-    return ledger.unsaved().isEmpty() ? Future.succeededFuture() : writes.ask();
+    lastWrite = ledger.unsaved().isEmpty() ? Future.succeededFuture() : writes.ask();
+    return lastWrite;
+  }
+
+  /** Repeats a write that has failed, so that the node's health recovers with the disk. */
+  void retry() {
+    if (lastWrite.failed()) {
+      lastWrite = writes.ask();
+    }
   }
 
   private Future<Void> write() {
