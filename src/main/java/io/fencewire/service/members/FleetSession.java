@@ -330,15 +330,14 @@ public final class FleetSession {
   private Future<OwnerReport> change(List<EnrolledNode> nodes, MemberState state) {
     List<EnrolledNode> present =
         nodes.stream().filter(node -> stateOf(node) != MemberState.REMOVED).toList();
-    if (state == MemberState.ACTIVE && present.isEmpty() && !options.isForce()) {
+    boolean revives = state == MemberState.ACTIVE && options.isForce();
+    if (present.isEmpty() && state != MemberState.REMOVED && !revives) {
       throw new IllegalArgumentException(
           "nothing was changed: these devices are removed; enrol them again with new keys, or resume them with force");
     }
     if (present.size() < nodes.size()) {
       warn((nodes.size() - present.size()) + " of these nodes were removed before"
-          + (state == MemberState.ACTIVE && options.isForce()
-              ? ": their revoked messages are valid again"
-              : ", and stay removed"));
+          + (revives ? ": their revoked messages are valid again" : ", and stay removed"));
     }
     Future<Void> changed = state == MemberState.REMOVED
         ? remove(nodes, present)
