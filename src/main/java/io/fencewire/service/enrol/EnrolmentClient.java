@@ -27,6 +27,9 @@ final class EnrolmentClient {
   /** A node that its peers refuse applies again at most this often, because a seal may have omitted it. */
   private static final long AGAIN_MILLIS = 600_000;
 
+  /** A refusal that comes so soon after the node has begun to apply again may still be one of its grant. */
+  private static final long LATE_REFUSAL_MILLIS = 15_000;
+
   private final Vertx vertx;
   private final String node;
   private final MembershipStore store;
@@ -41,7 +44,7 @@ final class EnrolmentClient {
   private String refusal = "";
   // Why its peers refuse its grant, if it can't apply again either.
   private String exclusion = "";
-  private long notAgainBefore = Long.MIN_VALUE;
+  private @Nullable Long appliedAgainAt;
 
   EnrolmentClient(
       Vertx vertx,
@@ -83,10 +86,14 @@ final class EnrolmentClient {
 
   /** A hub has refused this node. It may have missed the policy with a seal, which an applicant gets. */
   void refusedByPeer(long nowMillis) {
-    if (settings.applies() && state.applicant() == null && nowMillis >= notAgainBefore) {
-      notAgainBefore = nowMillis + AGAIN_MILLIS;
+    long sinceMillis = appliedAgainAt == null ? Long.MAX_VALUE : nowMillis - appliedAgainAt;
+    if (settings.applies() && state.applicant() == null && sinceMillis >= AGAIN_MILLIS) {
+      appliedAgainAt = nowMillis;
       problem = "a peer has refused its grant, so it asks whether it may apply again";
       state.setApplicant(store.invitationCertificate());
+    } else if (appliedAgainAt != null && sinceMillis >= LATE_REFUSAL_MILLIS) {
+      state.setApplicant(
+          null); // the owner has ended the image's invitation, so only the grant can admit it
     }
   }
 
