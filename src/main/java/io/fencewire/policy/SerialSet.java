@@ -29,6 +29,11 @@ public final class SerialSet {
     return serials.cardinality();
   }
 
+  /** The highest serial; 0 if it is empty. */
+  public int last() {
+    return Math.max(0, serials.length() - 1);
+  }
+
   /** A copy in which these serials are present, or else absent. */
   SerialSet with(LongStream changed, boolean isPresent) {
     BitSet copy = (BitSet) serials.clone();

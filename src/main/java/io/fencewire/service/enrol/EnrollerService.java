@@ -138,11 +138,7 @@ final class EnrollerService {
             AUDIT_MILLIS)
         .otherwise(problem -> JsonObject.of("error", String.valueOf(problem.getMessage())))
         .onSuccess(reply -> {
-          if (reply.getLong("serial", 0L) > ledger.serials()) {
-            stopGranting("a hub knows its serial " + reply.getLong("serial")
-                + ", and its ledger ends at " + ledger.serials()
-                + ". The ledger was lost or restored, or its key was copied");
-          }
+          compareWithLedger("a hub knows", reply.getLong("serial", 0L));
           if (reply.getLong("repeated", 0L) > 0) {
             stopGranting("two devices have its serial " + reply.getLong("repeated")
                 + ". The ledger was restored, or its key was copied");
@@ -159,6 +155,13 @@ final class EnrollerService {
           }
           auditProblem = reply.getString("error", "a hub has not answered yet");
         });
+  }
+
+  private void compareWithLedger(String source, long serial) {
+    if (defect.isEmpty() && serial > ledger.serials()) {
+      stopGranting(source + " its serial " + serial + ", and its ledger ends at " + ledger.serials()
+          + ". The ledger was lost or restored, or its key was copied");
+    }
   }
 
   private boolean isAudited() {
@@ -179,6 +182,8 @@ final class EnrollerService {
     if (entry == null) {
       return "this node's policy does not list the enroller of network.enrollerKey";
     }
+    // The hubs forget a removed device, so only the policy has its serial.
+    compareWithLedger("the policy has", entry.removed().last());
     String why = entry.isRetired()
         ? "the owner has retired it. Take network.enrollerKey out of this node's configuration"
         : state.denial(Right.HANDLE, entry.topic()) != null
