@@ -14,6 +14,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.monitor.DegradationProbe;
+import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.policy.Authorizer;
@@ -258,6 +259,23 @@ class EnrolmentTest {
   }
 
   @Test
+  void aRestoredEnrollerStopsAlsoIfTheOwnerHasRemovedAllItsLaterDevices() {
+    net.start();
+    net.office.backUp();
+    enrol(NAME, new CodeOptions());
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.REMOVED)))
+            .cause())
+        .isNull();
+    net.run(30);
+    net.office.restore();
+    net.office.start();
+    net.run(20);
+
+    assertThat(codes(new CodeOptions(), NAME + 2).cause())
+        .hasMessageContainingAll("the policy has its serial 1", "The ledger was lost or restored");
+  }
+
+  @Test
   void anEnrollerWhoseSerialTwoDevicesHaveGrantsNoFurtherName() {
     net.start();
     SimApplicant honest = enrol(NAME, new CodeOptions());
@@ -287,6 +305,14 @@ class EnrolmentTest {
         .isNull();
     net.run(60);
     assertThat(devices).extracting(this::isConnected).containsExactly(false, false, true);
+    assertThat(
+            net.call(net.hubs.get(0), application -> application.peers.devices(new DeviceQuery()))
+                .result()
+                .devices())
+        .as("a suspended device raises no alert")
+        .filteredOn(device -> two.contains(device.name()))
+        .extracting(DeviceStatus::state)
+        .containsExactly(DeviceState.LEFT, DeviceState.LEFT);
     assertThat(ended(owner().onFleet(fleet -> fleet.setState(two, MemberState.ACTIVE)))
             .cause())
         .isNull();
@@ -299,6 +325,64 @@ class EnrolmentTest {
     assertThat(devices).extracting(this::isConnected).containsExactly(false, false, true);
     assertThat(owner().policy().content().entries())
         .noneMatch(entry -> entry.member().name().startsWith(PresetOwner.PREFIX));
+  }
+
+  @Test
+  void aResumedDeviceReturnsAlthoughTheOwnerHasRemovedItsImage() {
+    net.start();
+    SimApplicant device = enrol(NAME, new CodeOptions());
+    assertThat(ended(owner().remove("image", false)).cause()).isNull();
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.SUSPENDED)))
+            .cause())
+        .isNull();
+    net.run(60);
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.ACTIVE)))
+            .cause())
+        .isNull();
+
+    net.expectWithin(120, "it returns", () -> isConnected(device));
+  }
+
+  @Test
+  void aRemovedDeviceIsNotActiveAndIsNotSuspendedAgain() {
+    net.start();
+    SimApplicant device = enrol(NAME, new CodeOptions());
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.REMOVED)))
+            .cause())
+        .isNull();
+    net.run(60);
+
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.SUSPENDED)))
+            .cause())
+        .hasMessageContaining("these devices are removed");
+    assertThat(enrolled(device).result().isActive()).isFalse();
+  }
+
+  @Test
+  void aRestartedEnrollerWaitsForAHubThatIsDownButNotForEver() {
+    net.start();
+    enrol(NAME, new CodeOptions());
+    net.hubs.get(1).kill(false);
+    net.run(30);
+    net.office.kill(false);
+    net.office.start();
+
+    net.run(12);
+    assertThat(cause(net.office)).contains("yet to compare its ledger");
+    net.expectWithin(30, "it works", () -> cause(net.office).isEmpty());
+  }
+
+  @Test
+  void theOwnerLearnsWhyAnEnrollerHasNotListedItsGrants() {
+    net.start();
+    enrol(NAME, new CodeOptions());
+    net.office.kill(false);
+    net.run(30);
+
+    assertThat(ended(owner().onFleet(fleet -> fleet.list(PresetOwner.ENROLLER))).cause())
+        .isNull();
+    assertThat(owner().warnings)
+        .anyMatch(text -> text.matches(".*has not listed its grants.*: .+"));
   }
 
   @Test
@@ -354,6 +438,32 @@ class EnrolmentTest {
     assertThat(ended(off.call(network -> network.publish("readings/" + NAME + 2, Buffer.buffer())))
             .cause())
         .isNull();
+  }
+
+  @Test
+  void aSealNamesASuspendedDeviceThatItOmitsAndASecondOneAdmitsItOnlyWithForce() {
+    net.start();
+    enrol(NAME, new CodeOptions());
+    enrol(NAME + 2, new CodeOptions());
+    List<String> second = List.of(NAME + 2);
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(second, MemberState.SUSPENDED)))
+            .cause())
+        .isNull();
+    List<EnrolledDevice> all = new ArrayList<>();
+    ended(owner().onFleet(fleet -> fleet.list(PresetOwner.ENROLLER).onSuccess(all::addAll)));
+
+    assertThat(ended(owner().onFleet(fleet -> fleet.seal(PresetOwner.ENROLLER, all.subList(0, 1))))
+            .cause())
+        .isNull();
+
+    assertThat(owner().warnings)
+        .anyMatch(text -> text.contains("shuts out") && text.contains(NAME + 2));
+    assertThat(ended(owner().onFleet(fleet -> fleet.setState(second, MemberState.ACTIVE)))
+            .cause())
+        .hasMessageContaining("a seal omits");
+    assertThat(ended(owner().onFleet(fleet -> fleet.seal(PresetOwner.ENROLLER, all)))
+            .cause())
+        .hasMessageContainingAll("admit these devices again", NAME + 2);
   }
 
   @Test

@@ -167,7 +167,8 @@ public final class EnrollerCommand {
           Path file,
       @Option(
               names = "--force",
-              description = "Seal it although the file is empty, or repeats a serial.")
+              description =
+                  "Seal it although the file is empty, repeats a serial, has an unknown grant, or has one that the present seal omits.")
           boolean force)
       throws IOException {
     List<EnrolledDevice> valid = ListFile.read(owner.resolve(file), EnrollerCommand::parse);

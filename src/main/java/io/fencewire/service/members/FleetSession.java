@@ -193,6 +193,15 @@ public final class FleetSession {
               : "nothing was changed: these grants repeat the serial, or the name and generation, of another. One of each pair is forged, or comes from a restored ledger. Take it out, or force it:"
                   + some(repeated));
     }
+    List<String> readmitted = nodes.stream()
+        .filter(node -> enroller.seal() != null && stateOf(node) == MemberState.UNKNOWN)
+        .map(this::describe)
+        .toList();
+    if (!readmitted.isEmpty() && !options.isForce()) {
+      throw new IllegalArgumentException(
+          "nothing was changed: the list would admit these devices again, which the present seal omits. Take them out, or force it:"
+              + some(readmitted));
+    }
     Manifest seal = Manifest.of(
         nodes.stream().map(node -> node.digest(store.policy().network())).toList());
     return writer
@@ -227,12 +236,15 @@ public final class FleetSession {
                     + some(unknown));
           }
           List<String> omitted = found.stream()
-              .filter(node -> !sealed.contains(node) && stateOf(node) == MemberState.ACTIVE)
+              .filter(node -> !sealed.contains(node))
+              .filter(
+                  node -> Set.of(MemberState.ACTIVE, MemberState.SUSPENDED).contains(stateOf(node)))
               .map(this::describe)
               .toList();
           if (!omitted.isEmpty()) {
-            warn("the seal shuts out these devices; to keep one, seal again with its line:"
-                + some(omitted));
+            warn(
+                "the seal shuts out these devices; to keep one, seal again with its line, and force it:"
+                    + some(omitted));
           }
           return null;
         });
@@ -282,7 +294,7 @@ public final class FleetSession {
           open.stream().filter(member -> PolicyEditor.identity(member) == null).toList();
       if (!unknown.isEmpty()) {
         throw new IllegalArgumentException(
-            "nothing was changed: no hub and no enroller knows a device of these names:"
+            "nothing was changed: no hub and no enroller knows a device of these names, or a seal omits it:"
                 + some(unknown));
       }
       listed.addAll(open); // nodes of invitations
