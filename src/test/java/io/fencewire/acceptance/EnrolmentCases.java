@@ -49,6 +49,11 @@ final class EnrolmentCases {
     fleet.invited("image", owner.invite("image", Policy.APPLICANT_ROLE));
     fleet.invited("registry", owner.invite("registry", "registry"));
     int last = fleet.layout().jvmCount() - 1;
+    if (fleet.layout() == Layout.SPLIT) {
+      assertThatThrownBy(() -> fleet.start(
+              "misplaced", jvm -> fleet.device("registry", 10 + jvm).setEnrollerKey(key)))
+          .hasStackTraceContaining("only in a JVM that runs gossip");
+    }
     if (fleet.layout() == Layout.TWO_JVMS) {
       List<Node> first = new ArrayList<>();
       assertThatThrownBy(() -> fleet.start(

@@ -100,8 +100,14 @@ public final class EnrolmentVerticle extends VerticleBase {
 
   private Future<?> startEnroller() {
     Invitation key = settings.enrollerKey();
-    if (key == null || journal == null) {
+    if (key == null) {
       return Future.succeededFuture();
+    }
+    if (journal == null) {
+      return Future.failedFuture(
+          new IllegalStateException(
+              "this JVM of node '" + node
+                  + "' has no directory for the ledger of network.enrollerKey; set that key only in a JVM that runs gossip"));
     }
     EnrollerService service =
         new EnrollerService(vertx, bus, store.state(), store.keyOf(key), journal, random);
