@@ -347,14 +347,17 @@ class EnrolmentTest {
   void aRemovedDeviceIsNotActiveAndIsNotSuspendedAgain() {
     net.start();
     SimApplicant device = enrol(NAME, new CodeOptions());
+    enrol(NAME + 2, new CodeOptions());
     assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.REMOVED)))
             .cause())
         .isNull();
     net.run(60);
 
-    assertThat(ended(owner().onFleet(fleet -> fleet.setState(List.of(NAME), MemberState.SUSPENDED)))
+    assertThat(ended(owner()
+                .onFleet(fleet -> fleet.setState(List.of(NAME, NAME + 2), MemberState.SUSPENDED)))
             .cause())
-        .hasMessageContaining("these devices are removed");
+        .hasMessageContaining("these devices are removed")
+        .hasMessageEndingWith(NAME);
     assertThat(enrolled(device).result().isActive()).isFalse();
   }
 

@@ -406,7 +406,7 @@ public final class MemberCommand {
   }
 
   private static String subject(List<String> members, String predicate) {
-    return (members.size() == 1 ? members.get(0) : "each of " + members.size() + " members") + " "
-        + predicate;
+    long count = members.stream().distinct().count();
+    return (count == 1 ? members.get(0) : "each of " + count + " members") + " " + predicate;
   }
 }

@@ -343,9 +343,13 @@ public final class FleetSession {
     List<EnrolledNode> present =
         nodes.stream().filter(node -> stateOf(node) != MemberState.REMOVED).toList();
     boolean revives = state == MemberState.ACTIVE && options.isForce();
-    if (present.isEmpty() && state != MemberState.REMOVED && !revives) {
+    Set<String> removedNames =
+        nodes.stream().map(this::nameOf).collect(Collectors.toCollection(LinkedHashSet::new));
+    present.forEach(node -> removedNames.remove(nameOf(node)));
+    if (!removedNames.isEmpty() && state != MemberState.REMOVED && !revives) {
       throw new IllegalArgumentException(
-          "nothing was changed: these devices are removed; enrol them again with new keys, or resume them with force");
+          "nothing was changed: these devices are removed; enrol them again with new keys, or resume them with force:"
+              + some(removedNames));
     }
     if (present.size() < nodes.size()) {
       warn((nodes.size() - present.size()) + " of these nodes were removed before"
