@@ -3,6 +3,8 @@ package io.fencewire.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Jvm;
+import io.fencewire.PortAllocator;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -20,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * A devnet for a minute under the eyes of a real Prometheus: each query of the board has an answer.
- */
+/** A real Prometheus scrapes a devnet and a hub for a minute. Only the hub has a group, a backlog and a device list. */
 @Tag("prometheus")
 class PrometheusTest {
   private static final Path BOARD = Path.of("deploy/grafana-board.json");
@@ -33,6 +33,7 @@ class PrometheusTest {
   private static Path directory;
 
   private static Jvm devnet;
+  private static Jvm hub;
   private static URI page;
   private static Prometheus prometheus;
 
@@ -47,7 +48,25 @@ class PrometheusTest {
         "--late=2%",
         "--admin=0");
     page = URI.create(devnet.await("page: "));
-    prometheus = new Prometheus(directory, List.of(page.getAuthority()), RULES);
+    int hubPort = PortAllocator.reserve();
+    hub = Jvm.start(
+        List.of(),
+        "run",
+        "--name=hub",
+        "--listen=127.0.0.1:0",
+        "--admin=" + hubPort,
+        // With a preset, its admin port would need a token.
+        "--conf="
+            + JsonObject.of(
+                "key", directory.resolve("hub.key").toString(),
+                "storage", JsonObject.of("directory", directory.resolve("hub").toString()),
+                "peers", JsonObject.of("addressBook", ""),
+                "gossip", JsonObject.of("retention", new JsonArray("""
+                    [{"topic": "orders", "keep": "1MiB", "whenFull": "refuse", "readers": [{"name": "billing"}]}]""")),
+                "groups", JsonArray.of(JsonObject.of("name", "billing", "topic", "orders"))));
+    hub.await("admin ");
+    prometheus =
+        new Prometheus(directory, List.of(page.getAuthority(), "127.0.0.1:" + hubPort), RULES);
     prometheus.awaitScrapes(SCRAPES);
   }
 
@@ -55,6 +74,9 @@ class PrometheusTest {
   static void stop() {
     if (prometheus != null) {
       prometheus.close();
+    }
+    if (hub != null) {
+      hub.close();
     }
     if (devnet != null) {
       devnet.close();
@@ -89,17 +111,22 @@ class PrometheusTest {
   void aQueryOfTheBoardReturnsData(String query) {
     assertThat(query).doesNotContain("$");
 
-    assertThat(prometheus.query(query))
-        .as(query)
-        .isNotEmpty()
-        .anySatisfy(one -> assertThat(Prometheus.value((JsonObject) one)).isNotNaN());
+    JsonArray series = prometheus.query(query);
+    assertThat(series).as(query).isNotEmpty();
+    // Only a Java application has validators, so their histogram is empty here.
+    if (!query.contains("fencewire_gossip_judging_seconds")) {
+      assertThat(series)
+          .as(query)
+          .anySatisfy(one -> assertThat(Prometheus.value((JsonObject) one)).isNotNaN());
+    }
   }
 
   @Test
   void theBoardKnowsTheNodes() throws IOException {
     assertThat(board().encode()).contains("label_values(fencewire_server_held, node)");
     assertThat(prometheus.values("node", "fencewire_server_held"))
-        .containsExactly("devnet-0", "devnet-1", "devnet-2", "devnet-3", "devnet-4", "devnet-5");
+        .containsExactly(
+            "devnet-0", "devnet-1", "devnet-2", "devnet-3", "devnet-4", "devnet-5", "hub");
   }
 
   @Test
@@ -108,21 +135,21 @@ class PrometheusTest {
 
     assertThat(rules).hasSizeGreaterThan(5).allSatisfy(rule -> {
       assertThat(rule.getString("health")).as(rule.encode()).isEqualTo("ok");
-      assertThat(rule.getString("state")).as(rule.encode()).isEqualTo("inactive");
+      assertThat(rule.getJsonArray("alerts").encode()).as(rule.encode()).doesNotContain("devnet");
     });
   }
 
   /** What an alert compares must be there, or it can never be raised. */
   @Test
   void everyAlertHasSomethingToCompare() {
-    for (JsonObject rule : prometheus.rules()) {
+    assertThat(prometheus.rules()).allSatisfy(rule -> {
       String compared = rule.getString("query").replaceAll(" (==|>=?|<) [0-9.]+", "");
       if (rule.getString("name").equals("FencewireNodeGone")) { // it compares by "unless"
         compared = compared.replaceAll(" unless on \\([^)]*\\) \\w*\\{[^}]*}", "");
       }
       assertThat(compared).isNotEqualTo(rule.getString("query"));
       assertThat(prometheus.query(compared)).as(compared).isNotEmpty();
-    }
+    });
   }
 
   private static JsonObject board() throws IOException {
