@@ -229,7 +229,7 @@ final class HouseRules {
           "api bus bus.message monitor peer policy protocol.wire service.presence storage.file storage.journal"),
       room(
           "service.enrol",
-          "api bus bus.message monitor peer policy protocol.identity protocol.wire service.members storage.file storage.journal"),
+          "api bus bus.message monitor peer policy protocol.identity protocol.wire service.members service.presence storage.file storage.journal"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
@@ -305,7 +305,7 @@ final class HouseRules {
               + " CodeOptions Enroller EnrolmentDecision EnrolmentRequest"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
-      room("service.presence", "PeerRecorder"),
+      room("service.presence", "PeerIssuerClient PeerRecorder"),
       room(
           "service.devices",
           "AuthorCollector DeviceFile DeviceSettings DeviceFormatter DeviceListService DeviceQueryServer DeviceSelector DeviceSync HubFinder MemberLocator MessageTraceService StatusReporter TraceJudge"),
