@@ -236,8 +236,10 @@ final class JobQueue {
     settle(now);
   }
 
+  /** The first search reports old offers first, so until it ends a responsive worker may still come. */
   private Set<PeerId> avoided(long now) {
-    return workers.avoided(port.unresponsive(now));
+    Set<PeerId> unresponsive = port.unresponsive(now);
+    return searched ? workers.avoided(unresponsive) : unresponsive;
   }
 
   /** A node provides the service, or may do so. */

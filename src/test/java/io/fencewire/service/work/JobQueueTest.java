@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request fails only for a reason that is true. */
 class JobQueueTest {
@@ -30,6 +32,12 @@ class JobQueueTest {
     private long searchEnd = -1;
     private boolean wasOnline;
     private boolean finds;
+    private Set<PeerId> unresponsive = Set.of();
+
+    @Override
+    public Set<PeerId> unresponsive(long now) {
+      return unresponsive;
+    }
 
     /** The worker is no peer, and has lately answered another caller. */
     @Override
@@ -95,6 +103,24 @@ class JobQueueTest {
       assertThat(one.failures()).as("seed " + seed).isEmpty();
       assertThat(one.choices).as("seed " + seed).hasSize(1);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUnresponsiveWorkerGetsTheFirstJobOnlyIfTheSearchFindsNoOther(boolean hasOther) {
+    byte[] key = new byte[PeerId.SIZE];
+    key[0] = 1;
+    PeerId frozen = PeerId.of(key);
+    caller.unresponsive = Set.of(frozen);
+    caller.hasWorker = hasOther;
+
+    caller.request(5);
+    caller.jobs.found(frozen, true, 0); // from an earlier offer
+    caller.run(400);
+
+    assertThat(caller.choices)
+        .map(choice -> Objects.requireNonNull(choice.worker()).peer())
+        .containsExactly(hasOther ? WORKER : frozen);
   }
 
   @Test
