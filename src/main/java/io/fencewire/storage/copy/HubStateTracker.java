@@ -253,7 +253,7 @@ public final class HubStateTracker {
                 task.soon();
                 store.isAsking = false;
                 if (before != null && store.last == null) {
-                  return; // its listing is forgotten, so the next round starts anew
+                  return; // its listing is forgotten, so the next round starts again
                 }
                 if (answer instanceof HubStateReply reply) {
                   take(number, store, reply, sentAt);
