@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
@@ -30,6 +31,9 @@ final class MemberRequestClient {
 
   /** After one node of a name has answered, the others of that name have this long. */
   private static final long TWIN_MILLIS = 1_000;
+
+  /** A JVM that runs no part of the node waits this long for its copy of the policy. */
+  private static final long POLICY_MILLIS = 10_000;
 
   private static final int CACHED_MAX = 16_384;
 
@@ -60,32 +64,39 @@ final class MemberRequestClient {
       throw new IllegalArgumentException(
           "a request goes to one member, not to the pattern '" + member + "'");
     }
-    if (bus.policy() == null) {
-      return Future.failedFuture(
-          new IllegalStateException(
-              "node '" + bus.addresses().node()
-                  + "' does not run in a private network, so no member has a name; send the request to an identity"));
-    }
-    PermissionCheck.require(bus, Right.REQUEST, topic);
-    PeerException tooLarge = RequestClient.tooLarge(body);
-    if (tooLarge != null) {
-      return Future.failedFuture(tooLarge);
-    }
-    long now = nanoTime.getAsLong();
     Call call = new Call(
         member,
         topic,
         Bytes.wrap(body.getBytes()),
         RuntimeEnvironment.of(requests.vertx()).random().nextLong(),
         timeout,
-        now + timeout.toNanos());
-    Resolved known = cache.get(member);
+        nanoTime.getAsLong() + timeout.toNanos());
+    PeerException tooLarge = RequestClient.tooLarge(body);
+    if (tooLarge != null) {
+      return Future.failedFuture(tooLarge);
+    }
+    return PolicyRegistry.awaitCopy(
+            requests.vertx(), bus.addresses().node(), Math.min(POLICY_MILLIS, timeout.toMillis()))
+        .compose(waited -> ask(call));
+  }
+
+  private Future<Buffer> ask(Call call) {
+    if (bus.policy() == null) {
+      return Future.failedFuture(
+          new IllegalStateException("node '" + bus.addresses().node()
+              + "' does not run in a private network"
+              + (bus.isClustered() ? ", or none of its JVMs has sent its policy" : "")
+              + ". Only members have names; in an open network, send the request to an identity"));
+    }
+    PermissionCheck.require(bus, Right.REQUEST, call.topic);
+    long now = nanoTime.getAsLong();
+    Resolved known = cache.get(call.member);
     if (known == null || now - known.until >= 0) {
       return resolveAndSend(call);
     }
     // Without a connection the hubs are asked again: the node may be gone, or replaced.
     return send(call, known.node, now).recover(problem -> {
-      cache.remove(member, known);
+      cache.remove(call.member, known);
       return isNotConnected(problem) ? resolveAndSend(call) : Future.failedFuture(problem);
     });
   }

@@ -7,15 +7,18 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.PrivateNetwork;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link PolicyState} of each member of a private network in one Vert.x. */
 public final class PolicyRegistry {
   private static final String OF_NODES = "fencewire.policies";
   private static final String FOLLOWED = "fencewire.policies.followed";
+  private static final long POLL_MILLIS = 20;
 
   /** A followed node has no state until its first notice. */
   private record Entry(@Nullable PolicyState state) implements Shareable {}
@@ -72,6 +75,22 @@ public final class PolicyRegistry {
                 VertxInternals.reportException(context, problem);
               }));
     }
+  }
+
+  /** {@linkplain #follow Follows} a node that runs in other JVMs, and waits so long for its first policy. That of an open network sends none. */
+  public static Future<Void> awaitCopy(Vertx vertx, String node, long millis) {
+    if (!vertx.isClustered() || ofNode(vertx, node) != null) {
+      return Future.succeededFuture();
+    }
+    follow(vertx, node);
+    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    long until = nanoTime.getAsLong() + millis * 1_000_000;
+    return FutureLoops.repeat(() -> {
+      PolicyState copy = find(vertx, node);
+      return (copy != null && copy.current().policy() != null) || nanoTime.getAsLong() - until >= 0
+          ? Future.succeededFuture(false)
+          : FutureLoops.delay(vertx, POLL_MILLIS).map(true);
+    });
   }
 
   private static PolicyState followed(

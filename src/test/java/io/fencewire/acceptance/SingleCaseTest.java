@@ -40,6 +40,11 @@ class SingleCaseTest {
     assertPasses("SPLIT ENROLMENT");
   }
 
+  @Test
+  void theFirstCallOfAJvmOutsideTheNodeMayBeARequestByName() throws IOException {
+    assertPasses("ONE_JVM REQUESTS aRequestByNameHasADeadline");
+  }
+
   private void assertPasses(String name) throws IOException {
     AcceptanceSuite suite = new AcceptanceSuite(Pattern.compile(name));
     suite.run(directory);
