@@ -255,8 +255,7 @@ class EnrollerPolicyTest {
     assertThat(state.current().member(id(1), honest)).isEqualTo(MemberStatus.UNKNOWN);
   }
 
-  @Test
-  void anEdgeNodeNeedsOnlyTheManifestsOfItsTopicsAndVoidsNothingForLackOfAnother() {
+  private static PolicyState edgeNode() {
     SigningIdentity device = key(30);
     PolicyState state = new PolicyState(
         NETWORK,
@@ -270,6 +269,35 @@ class EnrollerPolicyTest {
         PolicyVersion.NONE,
         CHECK);
     state.setEdge();
+    return state;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEdgeNodeNeedsTheSealOfTopicsThatItMayNotReadOnlyIfItHasHadAnotherGrant(boolean hasHad)
+      throws WireException {
+    PolicyState state = edgeNode();
+    state.setFormerGrant(hasHad);
+    Manifest seal = PolicySamples.manifest(0);
+
+    state.adopt(
+        Policy.decode(
+            NETWORK,
+            PolicyEditor.after(DELEGATED)
+                .enrollers()
+                .seal("north", seal)
+                .sign(OWNER)
+                .bytes(),
+            CHECK),
+        List.of());
+
+    assertThat(state.current().missingManifests())
+        .isEqualTo(hasHad ? List.of(seal.name()) : List.of());
+  }
+
+  @Test
+  void anEdgeNodeNeedsOnlyTheManifestsOfItsTopicsAndVoidsNothingForLackOfAnother() {
+    PolicyState state = edgeNode();
     List<Manifest.Name> names = IntStream.range(0, 3)
         .mapToObj(number -> PolicySamples.manifest(number).name())
         .toList();
