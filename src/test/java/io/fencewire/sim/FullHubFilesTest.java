@@ -90,7 +90,9 @@ class FullHubFilesTest {
     fleet.publish("v1", "v2", "v3");
 
     author.skewClock(-HALF_AN_HOUR_MILLIS);
-    fleet.publish("v4", "v5");
+    fleet.publish("v4");
+    net.run(30); // a file that still waits for its copies is not evicted, whatever its age
+    fleet.publish("v5");
 
     assertThat(fleet.stored(author)).containsExactlyInAnyOrder("v3", "v4", "v5");
   }
