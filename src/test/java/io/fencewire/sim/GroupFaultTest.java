@@ -449,11 +449,14 @@ class GroupFaultTest {
   @Test
   void anInstanceThatWakesRunsNoCallFromBeforeItsSleep() {
     consume(one);
-    net.run(5);
-    one.sleep(30 * ReplicaNetwork.SECOND);
-    publish(1, 0, photo -> photo.setTimeToLive(Duration.ofSeconds(5)));
-    net.run(60);
-    assertThat(calls).isZero();
+    // Only a sleep that begins soon after a fetch leaves a call in the socket that looks fresh.
+    for (int seconds = 1; seconds <= 8; seconds++) {
+      net.run(seconds);
+      one.sleep(30 * ReplicaNetwork.SECOND);
+      publish(1, 0, photo -> photo.setTimeToLive(Duration.ofSeconds(5)));
+      net.run(60);
+      assertThat(calls).as("after %d s", seconds).isZero();
+    }
 
     publish(1, 0);
     net.run(10);
