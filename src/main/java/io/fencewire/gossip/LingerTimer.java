@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.ShutdownWaitTracker;
+import io.fencewire.common.LogLine;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.copy.CopyTracker;
 import io.vertx.core.Context;
@@ -137,14 +138,13 @@ final class LingerTimer {
         retainsAll && options.carry() == GossipOptions.Carry.ALL ? Level.INFO : Level.WARN;
     List<String> logs = gossip.replication().copies().unreceived();
     for (int from = 0; from < logs.size(); from += LOGS_PER_LINE) {
-      LOG.atLevel(level)
-          .log(
-              "{}: closing, and no other node has acknowledged messages {}. {}",
-              node,
-              String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
-              hasFolder
-                  ? "Those in storage.directory are replicated after the next start"
-                  : "They may be lost");
+      LogLine.at(LOG, level).log(
+          "{}: closing, and no other node has acknowledged messages {}. {}",
+          node,
+          String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
+          hasFolder
+              ? "Those in storage.directory are replicated after the next start"
+              : "They may be lost");
     }
   }
 }

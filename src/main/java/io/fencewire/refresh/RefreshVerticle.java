@@ -28,6 +28,7 @@ import io.fencewire.bus.message.SyncMessage.DialFailed;
 import io.fencewire.bus.message.SyncMessage.InstanceJoins;
 import io.fencewire.bus.message.SyncMessage.ServesFailover;
 import io.fencewire.bus.message.SyncMessage.UplinkFaults;
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -563,7 +564,7 @@ public final class RefreshVerticle extends VerticleBase {
     NoPeerReporter.Explanation why =
         selector.explainNoPeer(policy == null || policy.status().isActive(), nanoTime.getAsLong());
     if (why != null) {
-      LOG.atLevel(why.isWarning() ? Level.WARN : Level.INFO).log("{}: {}", node, why.text());
+      LogLine.at(LOG, why.isWarning() ? Level.WARN : Level.INFO).log("{}: {}", node, why.text());
     }
     String problem = selector.explainUplink(nanoTime.getAsLong());
     if (problem != null) {

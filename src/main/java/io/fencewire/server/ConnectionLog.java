@@ -1,6 +1,7 @@
 package io.fencewire.server;
 
 import io.fencewire.common.EnumNames;
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
@@ -13,7 +14,7 @@ import java.util.HexFormat;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
+import org.slf4j.event.Level;
 
 /**
  * Logs connection events: a readable line, plus key-value pairs for structured logs. The pairs use
@@ -37,7 +38,7 @@ final class ConnectionLog {
 
   /** It has come LIVE. */
   void connected(ServerConnection connection) {
-    told(LOG.atInfo(), "connected", connection).log("connected: {}", connection);
+    told(LogLine.at(LOG, Level.INFO), "connected", connection).log("connected: {}", connection);
   }
 
   /** Several peers announce a newer message version than this one, which is ours. */
@@ -51,7 +52,7 @@ final class ConnectionLog {
 
   /** It was LIVE and has ended: said of all, so that the log shows which there are. */
   void disconnected(ServerConnection connection, Ending ending) {
-    why(told(LOG.atInfo(), "disconnected", connection), ending)
+    why(told(LogLine.at(LOG, Level.INFO), "disconnected", connection), ending)
         .log(
             "disconnected: {}: {} by {} {}",
             connection,
@@ -64,8 +65,9 @@ final class ConnectionLog {
   void refused(ListenAddress remote, Ending ending, long now) {
     long omitted = omitted(ending, now);
     if (omitted >= 0) {
-      LoggingEventBuilder line =
-          LOG.atInfo().addKeyValue("event", "refused").addKeyValue("address", remote);
+      LogLine line = LogLine.at(LOG, Level.INFO)
+          .addKeyValue("event", "refused")
+          .addKeyValue("address", remote);
       refused(line, remote, ending, omitted);
     }
   }
@@ -74,7 +76,8 @@ final class ConnectionLog {
   void refused(ServerConnection connection, Ending ending, long now) {
     long omitted = omitted(ending, now);
     if (omitted >= 0) {
-      refused(told(LOG.atInfo(), "refused", connection), connection, ending, omitted);
+      refused(
+          told(LogLine.at(LOG, Level.INFO), "refused", connection), connection, ending, omitted);
     }
   }
 
@@ -82,7 +85,7 @@ final class ConnectionLog {
   void refused(AuthenticatedPeer proven, Ending ending, long now) {
     long omitted = omitted(ending, now);
     if (omitted >= 0) {
-      LoggingEventBuilder line = LOG.atInfo()
+      LogLine line = LogLine.at(LOG, Level.INFO)
           .addKeyValue("event", "refused")
           .addKeyValue("peer", proven.peer())
           .addKeyValue("session", session(proven.session()));
@@ -93,7 +96,7 @@ final class ConnectionLog {
   /** Two machines seem to use one key, and each ends the other's connections. */
   void twins(PeerId peer, ListenAddress one, ListenAddress other, long now) {
     if (limit.take(CloseReason.ALREADY_CONNECTED, now) >= 0) { // else it has no line
-      LOG.atWarn()
+      LogLine.at(LOG, Level.WARN)
           .addKeyValue("event", "twins")
           .addKeyValue("peer", peer)
           .addKeyValue("addresses", one + " " + other)
@@ -108,7 +111,7 @@ final class ConnectionLog {
 
   /** Peers that find no other node were refused for lack of a slot. */
   void stranded(int peers) {
-    LOG.atWarn()
+    LogLine.at(LOG, Level.WARN)
         .addKeyValue("event", "stranded")
         .addKeyValue("peers", peers)
         .log(
@@ -127,7 +130,7 @@ final class ConnectionLog {
     return EXPECTED.contains(ending.reason()) ? -1 : limit.take(ending.reason(), now);
   }
 
-  private static void refused(LoggingEventBuilder line, Object whom, Ending ending, long omitted) {
+  private static void refused(LogLine line, Object whom, Ending ending, long omitted) {
     why(line, ending)
         .addKeyValue("omitted", omitted)
         .log(
@@ -139,9 +142,8 @@ final class ConnectionLog {
             omitted == 0 ? "" : " (" + omitted + " similar lines suppressed)");
   }
 
-  private static LoggingEventBuilder told(
-      LoggingEventBuilder line, String event, ServerConnection connection) {
-    LoggingEventBuilder told = line.addKeyValue("event", event)
+  private static LogLine told(LogLine line, String event, ServerConnection connection) {
+    LogLine told = line.addKeyValue("event", event)
         .addKeyValue("direction", EnumNames.of(connection.direction()))
         .addKeyValue("address", connection.remote());
     if (!connection.membership().name().isEmpty()) {
@@ -156,7 +158,7 @@ final class ConnectionLog {
         .addKeyValue("session", session(facts.session()));
   }
 
-  private static LoggingEventBuilder why(LoggingEventBuilder line, Ending ending) {
+  private static LogLine why(LogLine line, Ending ending) {
     return line.addKeyValue("reason", EnumNames.of(ending.reason()))
         .addKeyValue("origin", EnumNames.of(ending.origin()))
         .addKeyValue("why", ending.why());

@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.common.LogLine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
@@ -254,7 +255,7 @@ final class BridgeSocket {
     if (isEnded) {
       return;
     }
-    LOG.atLevel(level).log("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
+    LogLine.at(LOG, level).log("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
     closeCode = code;
     end();
     if (!socket.isClosed()) {

@@ -1,5 +1,6 @@
 package io.fencewire.server.net;
 
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -264,15 +265,14 @@ public final class MulticastTransport implements BeaconTransport {
   private void report(Link link, String action, Throwable problem) {
     boolean isNeeded = !link.isLoopback() || !listen.isAnyLocalAddress();
     if (isNeeded && !isClosed && failed.add(link)) {
-      LOG.atLevel(problem instanceof BindException ? Level.WARN : Level.INFO)
-          .log(
-              "{}: can't {} beacons on {} ({}, UDP port {}), retrying: {}",
-              node,
-              action,
-              link.name,
-              link.address.ip(),
-              PORT,
-              problem.toString());
+      LogLine.at(LOG, problem instanceof BindException ? Level.WARN : Level.INFO).log(
+          "{}: can't {} beacons on {} ({}, UDP port {}), retrying: {}",
+          node,
+          action,
+          link.name,
+          link.address.ip(),
+          PORT,
+          problem.toString());
     }
   }
 

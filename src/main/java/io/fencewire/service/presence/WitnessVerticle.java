@@ -8,6 +8,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DeviceMessage.AskFormerPeers;
 import io.fencewire.bus.message.DeviceMessage.FormerPeers;
 import io.fencewire.common.BoundedMap;
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.MemberState;
@@ -255,7 +256,9 @@ public final class WitnessVerticle extends VerticleBase implements PeerRecorder.
                 greetings.replace(connection.token(), 0);
                 metWitness(connection.peer());
               })
-              .onFailure(problem -> LOG.atLevel(
+              .onFailure(problem -> LogLine
+                  .at(
+                      LOG,
                       problem instanceof PermissionDeniedException && count == 1
                           ? Level.INFO
                           : Level.DEBUG)

@@ -35,6 +35,7 @@ import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.OffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
@@ -379,14 +380,13 @@ final class ReaderCommands {
 
   private void logSkip(ReaderStore store, SeekPlan plan) {
     if (plan.skipped() > 0 || plan.skipsLate()) {
-      LOG.atLevel(plan.skipped() > 0 ? Level.WARN : Level.INFO)
-          .log(
-              "{}: a seek makes reader '{}' of '{}' skip {} unhandled messages{}",
-              bus.addresses().node(),
-              store.name(),
-              TopicSelector.text(store.topic()),
-              plan.skipped(),
-              plan.skipsLate() ? ", and all older ones that arrive later" : "");
+      LogLine.at(LOG, plan.skipped() > 0 ? Level.WARN : Level.INFO).log(
+          "{}: a seek makes reader '{}' of '{}' skip {} unhandled messages{}",
+          bus.addresses().node(),
+          store.name(),
+          TopicSelector.text(store.topic()),
+          plan.skipped(),
+          plan.skipsLate() ? ", and all older ones that arrive later" : "");
     } else if (plan.spared() > 0) {
       LOG.warn(
           "{}: reader '{}' of '{}' is already past the target of this seek, so the seek skips nothing. The reader still gets {} unhandled messages that are older than the target. To skip a message, seek to the id of the next one",
