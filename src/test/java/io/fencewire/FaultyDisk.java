@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.storage.file.StorageDirectory;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -16,6 +17,14 @@ public final class FaultyDisk {
   /** The predicate gets each operation that can fail, with its file's suffix: "fsync log". */
   public static StorageDirectory wrap(StorageDirectory disk, Predicate<String> fails) {
     return wrap(StorageDirectory.class, disk, "folder", fails);
+  }
+
+  /** Starts a node on such a disk. */
+  public static Node start(Vertx vertx, FencewireOptions options, Predicate<String> fails) {
+    NodeVerticle verticle = new NodeVerticle(options);
+    verticle.wrapDisk(disk -> wrap(disk, fails));
+    String id = PrivateNetworkFixture.await(vertx.deployVerticle(verticle));
+    return new Node(vertx, verticle.name(), verticle, id);
   }
 
   private static <T> T wrap(Class<T> type, Object target, String file, Predicate<String> fails) {

@@ -4,6 +4,7 @@ import io.fencewire.api.client.ApiAccess;
 import io.fencewire.peer.Failure;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ApiAccess} in the package of the members that it reaches. */
@@ -26,6 +27,11 @@ final class ApiAccessProvider extends ApiAccess {
   @Override
   public <T> Envelope<T> setReserved(Envelope<T> envelope, String name, @Nullable String text) {
     return envelope.setReserved(name, text);
+  }
+
+  @Override
+  public void setAge(Envelope<?> envelope, LongSupplier millis) {
+    envelope.setAge(millis);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class Envelope<T> {
   private final T value;
   private final List<Map.Entry<String, String>> reserved = new ArrayList<>(0);
   private @Nullable MultiMap headers;
+  private @Nullable LongSupplier ageMillis;
 
   private Envelope(T value) {
     this.value = value;
@@ -103,6 +105,22 @@ public final class Envelope<T> {
     return millis == 0 ? null : Duration.ofMillis(millis);
   }
 
+  /**
+   * How long the message has left to live now, or null if it has no time to live. It is zero once the message has expired. Pass it
+   * on when you forward a message to another system. Only subscribers, replays and durable readers know a message's age.
+   * Elsewhere, as in a consumer group, this is the whole {@link #timeToLive}.
+   */
+  public @Nullable Duration remainingTimeToLive() {
+    Duration whole = timeToLive();
+    return whole == null || ageMillis == null
+        ? whole
+        : Duration.ofMillis(Math.max(0, whole.toMillis() - ageMillis.getAsLong()));
+  }
+
+  void setAge(LongSupplier millis) {
+    ageMillis = millis;
+  }
+
   /** Subscribers and readers don't handle a message that is older than this: 1 ms to 30 days. Null removes it. */
   public Envelope<T> setTimeToLive(@Nullable Duration time) {
     if (time != null
@@ -110,6 +128,7 @@ public final class Envelope<T> {
             || time.compareTo(EnvelopeCodec.TIME_TO_LIVE_MAX) > 0)) {
       throw new IllegalArgumentException("the time to live must be 1 ms to 30 days, not " + time);
     }
+    ageMillis = null;
     return setReserved(
         EnvelopeFormat.TIME_TO_LIVE, time == null ? null : Long.toString(time.toMillis()));
   }

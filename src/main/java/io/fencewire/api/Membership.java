@@ -101,6 +101,30 @@ public final class Membership {
         .map(done -> status());
   }
 
+  /**
+   * Checks that the network does not shut this node out. A refused node keeps dialling, and to its readers that looks like an outage.
+   * So poll this if your program should stop instead. It succeeds while the node only can't reach its hubs.
+   *
+   * @return fails with a {@link NotAdmittedException} if the node knows that it is suspended or removed, or if it has no peer and
+   *     members have refused it for 15 s
+   */
+  public Future<Void> checkAdmitted() {
+    return bus.call(() -> bus.askHere(
+            bus.addresses().policies(bus.jvm()),
+            new MemberMessage.AskAdmission(),
+            ServerDirectory.ANSWER_MILLIS,
+            MemberMessage.Admission.class)
+        .compose(
+            admission -> admission.refusal().isEmpty()
+                ? Future.succeededFuture()
+                : Future.failedFuture(new NotAdmittedException(admission.refusal())),
+            problem -> Future.failedFuture(
+                NodeBus.isAbsence(problem)
+                    ? new NodeNotRunningException("node '" + bus.addresses().node()
+                        + "' does not run in this JVM, or not in a private network")
+                    : problem)));
+  }
+
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
   public Subscription onChange(Consumer<MemberStatus> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {

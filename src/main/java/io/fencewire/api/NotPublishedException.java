@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-/** A publish has timed out before the node took its message. */
+/** The node has not taken a valid message, for example because of a timeout. */
 final class NotPublishedException extends IllegalStateException implements FencewireFailure {
   private static final long serialVersionUID = 1;
 

@@ -50,7 +50,9 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.tracing.SpanKind;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -222,17 +224,32 @@ public final class PeerNetwork {
       boolean hasHeaders,
       @Nullable AwaitCopies copies,
       @Nullable Consumer<MessageId> onFile) {
+    return traced(
+        topic, body, hasHeaders, traced -> publisher.publish(topic, traced, copies, onFile));
+  }
+
+  <T> List<Future<MessageId>> publishAll(
+      String topic, List<T> bodies, Codec<T> codec, boolean hasHeaders) {
+    PublishClient.Sequence sequence = publisher.newSequence(topic);
+    List<Future<MessageId>> results = new ArrayList<>(bodies.size());
+    for (T body : bodies) {
+      boolean hasEnded = sequence.size() < results.size();
+      results.add(bus.call(() -> hasEnded
+          ? Future.failedFuture(PublishClient.skipped(topic))
+          : traced(topic, codec.encode(body), hasHeaders, sequence::add).map(PublishResult::id)));
+    }
+    sequence.submit();
+    return results;
+  }
+
+  private static Future<PublishResult> traced(
+      String topic, Buffer body, boolean hasHeaders, Function<Buffer, Future<PublishResult>> send) {
     boolean isItem = TopicMessage.isItem(topic);
     if (isItem && EnvelopeCodec.head(body).size() > 0) {
       throw new IllegalArgumentException(
           "messages on '" + topic + "' can have no headers, key or time to live");
     }
-    return MessageTracer.send(
-        SpanKind.MESSAGING,
-        topic,
-        body,
-        hasHeaders && !isItem,
-        traced -> publisher.publish(topic, traced, copies, onFile));
+    return MessageTracer.send(SpanKind.MESSAGING, topic, body, hasHeaders && !isItem, send);
   }
 
   /** Waits up to 20 s until all that this node has published has its copies: one, or those of the key {@code publish.copies}. */
@@ -774,6 +791,43 @@ public final class PeerNetwork {
     return register(topic, () -> streams.take(topic, given(taker, "stream handler")));
   }
 
+  /**
+   * Adds a cause of your own to the node's health. While the check returns a text, the node is degraded. Its health routes and
+   * metrics then show the cause, and a device reports it to its hubs. The check ends with the verticle that has added it.
+   *
+   * @param cause a name such as {@code printer}: 1 to 24 lower-case letters, digits, dashes or underscores
+   * @param check returns what is wrong, or an empty string. It runs often, on the caller's context, so it must only read some
+   *     state. If it throws or takes over 2 s, that is reported as the problem
+   */
+  public Subscription addHealthCheck(String cause, Supplier<String> check) {
+    return UndeployHook.listenUnlessUndeployed(
+        bus, () -> new HealthCheckRegistration(bus, vertx.getOrCreateContext(), cause, check));
+  }
+
+  /**
+   * Returns a directory for small files of the application that belong with the node's messages. It is inside {@code
+   * storage.directory}, so a backup of the node includes it. Create it before you use it.
+   *
+   * @return fails with an {@link IllegalStateException} unless the node has a {@code storage.directory} in this JVM
+   */
+  public Future<Path> applicationDirectory() {
+    return bus.call(() -> servers
+        .answered(
+            Role.GOSSIP,
+            bus.askHere(
+                bus.addresses().role(Role.GOSSIP),
+                new RoleQuestion.AskDirectory(),
+                ServerDirectory.ANSWER_MILLIS,
+                RoleAnswer.DirectoryAnswer.class))
+        .map(answer -> {
+          if (answer.path().isEmpty()) {
+            throw new IllegalStateException("node '" + bus.addresses().node()
+                + "' has no storage.directory; set that key, or data");
+          }
+          return Path.of(answer.path(), "application");
+        }));
+  }
+
   /** Adds a listener for every connection that becomes LIVE or closes. */
   public Subscription onEvent(Consumer<PeerEvent> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
@@ -898,7 +952,8 @@ public final class PeerNetwork {
     return bus;
   }
 
-  Vertx vertx() {
+  /** The Vert.x instance in which the node runs. */
+  public Vertx vertx() {
     return vertx;
   }
 

@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -109,6 +110,71 @@ final class PublishClient {
       Buffer body,
       @Nullable AwaitCopies wanted,
       @Nullable Consumer<MessageId> onFile) {
+    CallerTask caller = caller();
+    Future<PublishResult> result = reserve(
+        topic, body, wanted, onFile, caller, message -> submitted.add(() -> add(topic, message)));
+    if (caller == null) {
+      wake();
+    }
+    return result;
+  }
+
+  /** Begins a sequence. Nothing of it is sent until it is submitted. */
+  Sequence newSequence(String topic) {
+    return new Sequence(topic);
+  }
+
+  /** Messages that go to gossip in one command, which publishes none after the first that it refuses. */
+  final class Sequence {
+    private final String topic;
+    private final @Nullable CallerTask caller = caller();
+    private final List<PendingMessage> messages = new ArrayList<>();
+
+    private Sequence(String topic) {
+      this.topic = topic;
+    }
+
+    /** Appends a message, unless the limit of bytes in flight is reached. */
+    Future<PublishResult> add(Buffer body) {
+      return reserve(topic, body, null, null, caller, messages::add);
+    }
+
+    int size() {
+      return messages.size();
+    }
+
+    /** Sends it, behind the messages that wait for their batch. */
+    void submit() {
+      if (messages.isEmpty()) {
+        return;
+      }
+      submitted.add(() -> {
+        List<PendingMessage> earlier = waiting.getOrDefault(topic, List.of());
+        if (!earlier.isEmpty()) {
+          sendBatch(topic, earlier);
+        }
+        send(topic, messages, true);
+      });
+      if (caller == null) {
+        wake();
+      }
+    }
+  }
+
+  /** The failure of a message that follows a refused one in its sequence. */
+  static RuntimeException skipped(String topic) {
+    return new NotPublishedException("a message on '" + topic
+        + "' was not published, because an earlier one of the same publishAll was refused");
+  }
+
+  /** Counts a message as in flight, and gives it to the queue. At the limit it fails. */
+  private Future<PublishResult> reserve(
+      String topic,
+      Buffer body,
+      @Nullable AwaitCopies wanted,
+      @Nullable Consumer<MessageId> onFile,
+      @Nullable CallerTask caller,
+      Consumer<PendingMessage> queue) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
@@ -117,21 +183,21 @@ final class PublishClient {
               + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
     Promise<PublishResult> result = Promise.promise();
-    CallerTask caller = Context.isOnEventLoopThread()
+    queue.accept(new PendingMessage(
+        Bytes.wrap(body.getBytes()), wanted, onFile, caller, (published, problem) -> {
+          inFlight.addAndGet(-size);
+          result.complete(published, problem);
+        }));
+    return result.future();
+  }
+
+  /** The running task, if it is on another event loop than this client. Its end wakes the client. */
+  private @Nullable CallerTask caller() {
+    return Context.isOnEventLoopThread()
             && VertxInternals.inThread(context.owner().getOrCreateContext())
             && !VertxInternals.inThread(context)
         ? callerTask()
         : null;
-    PendingMessage message = new PendingMessage(
-        Bytes.wrap(body.getBytes()), wanted, onFile, caller, (published, problem) -> {
-          inFlight.addAndGet(-size);
-          result.complete(published, problem);
-        });
-    submitted.add(() -> add(topic, message));
-    if (caller == null) {
-      wake();
-    }
-    return result.future();
   }
 
   private CallerTask callerTask() {
@@ -221,6 +287,10 @@ final class PublishClient {
   private Future<Published> sendBatch(String topic, List<PendingMessage> waiting) {
     List<PendingMessage> messages = List.copyOf(waiting);
     waiting.clear();
+    return send(topic, messages, false);
+  }
+
+  private Future<Published> send(String topic, List<PendingMessage> messages, boolean isSequence) {
     List<Bytes> bodies = new ArrayList<>(messages.size());
     List<PeerId> replicas = List.of();
     for (PendingMessage message : messages) {
@@ -229,17 +299,18 @@ final class PublishClient {
         replicas = message.wanted.replicas();
       }
     }
-    Future<Published> written = sendToGossip(topic, bodies, replicas, messages.get(0));
+    Future<Published> written = sendToGossip(topic, bodies, replicas, messages.get(0), isSequence);
     writing.add(written);
     written.onComplete(end -> writing.remove(written));
     EventLoopBudget.within(context, written)
-        .onSuccess(published -> complete(topic, messages, published))
+        .onSuccess(published -> complete(topic, messages, published, isSequence))
         .onFailure(problem -> messages.forEach(message -> message.result.fail(problem)));
     return written; // the next batch need not wait for the fsync
   }
 
   /** Waits for the local fsync and the copies concurrently. */
-  private void complete(String topic, List<PendingMessage> messages, Published published) {
+  private void complete(
+      String topic, List<PendingMessage> messages, Published published, boolean isSequence) {
     Map<AwaitCopies, LogRange> spans = new LinkedHashMap<>();
     for (int i = 0; i < messages.size(); i++) {
       AwaitCopies wanted = messages.get(i).wanted;
@@ -259,12 +330,15 @@ final class PublishClient {
     spans.forEach((wanted, span) ->
         results.put(wanted, copies.await(published, span, wanted, onFile != null)));
     Future<Taken> fsync = awaitFsync(published);
+    int firstRefused = isSequence ? published.numbers().indexOf(0L) : -1;
     (spans.isEmpty() ? onCallerThread(messages, fsync) : fsync).onComplete(stored -> {
       for (int i = 0; i < messages.size(); i++) {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
         Completable<PublishResult> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
-        if (i >= messages.size() - published.timedOut()) {
+        if (firstRefused >= 0 && i > firstRefused) {
+          result.fail(skipped(topic));
+        } else if (i >= messages.size() - published.timedOut()) {
           result.fail(
               !published.full().isEmpty()
                   ? new RetentionFullException(published.full())
@@ -273,7 +347,7 @@ final class PublishClient {
         } else if (id.number() == 0) {
           result.fail(refusal(published));
         } else if (stored.failed()) {
-          result.fail(new NotStoredException(id, stored.cause()));
+          result.fail(notStored(Objects.requireNonNull(published.keeper()), id, stored.cause()));
         } else if (wanted == null) {
           result.succeed(new PublishResult(id, 0));
         } else {
@@ -296,6 +370,7 @@ final class PublishClient {
       case CLOSING -> new NodeClosingException(problem);
       case QUEUE_FULL -> new PublishQueueFullException(problem);
       case NOT_ENROLLED -> new NotEnrolledException(problem);
+      case NO_VERDICT -> new NotPublishedException(problem);
     };
   }
 
@@ -319,20 +394,50 @@ final class PublishClient {
     if (published.keeper() == null || first == 0) {
       return Future.succeededFuture();
     }
-    AskKept question = new AskKept(new MessageId(published.log(), first));
-    return bus.ask(published.keeper(), question, ServerDirectory.ANSWER_MILLIS, Taken.class)
+    return askKept(published.keeper(), new MessageId(published.log(), first));
+  }
+
+  private Future<Taken> askKept(RoleInstance keeper, MessageId first) {
+    return bus.ask(keeper, new AskKept(first), ServerDirectory.ANSWER_MILLIS, Taken.class)
         .recover(problem -> Future.failedFuture(
             problem instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT
                 ? new IOException("fsync timed out after 5 s", problem)
                 : new IOException(problem.getMessage(), problem)));
   }
 
+  private NotStoredException notStored(RoleInstance keeper, MessageId id, Throwable cause) {
+    return new NotStoredException(
+        id,
+        cause,
+        () -> bus.call(() -> askKept(keeper, id)
+            .<Void>mapEmpty()
+            .recover(problem -> Future.failedFuture(
+                isRetried(problem)
+                    ? notStored(keeper, id, problem)
+                    : new IllegalStateException(
+                        "message " + id
+                            + " may never be stored, because the node no longer retries its write: "
+                            + problem.getMessage(),
+                        problem)))));
+  }
+
+  /** Whether the node that has failed to confirm an fsync still has the message in its write queue. */
+  private static boolean isRetried(Throwable problem) {
+    return problem.getCause() instanceof ReplyException reply
+        && !NodeBus.isAbsence(reply)
+        && reply.failureCode() != AskKept.DROPPED;
+  }
+
   private Future<Published> sendToGossip(
-      String topic, List<Bytes> bodies, List<PeerId> replicas, PendingMessage first) {
+      String topic,
+      List<Bytes> bodies,
+      List<PeerId> replicas,
+      PendingMessage first,
+      boolean isSequence) {
     // A file's reference belongs in the log beside its content.
     boolean isLocal = prefersLocal || first.onFile != null;
     return router
-        .send(topic, bodies, replicas, first.role(), isLocal)
+        .send(topic, bodies, replicas, first.role(), isSequence, isLocal)
         .recover(problem -> problem instanceof IllegalStateException // the router has explained it
             ? Future.failedFuture(problem)
             : explain(topic, problem));

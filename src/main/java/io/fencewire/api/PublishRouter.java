@@ -41,9 +41,14 @@ final class PublishRouter {
 
   /** Sends a batch to gossip in this JVM if {@code prefersLocal}, and if that runs here. */
   Future<Published> send(
-      String topic, List<Bytes> bodies, List<PeerId> replicas, String role, boolean prefersLocal) {
-    Publish command =
-        new Publish(topic, bodies, nanoTime.getAsLong() + TIMEOUT_NANOS, replicas, role);
+      String topic,
+      List<Bytes> bodies,
+      List<PeerId> replicas,
+      String role,
+      boolean isSequence,
+      boolean prefersLocal) {
+    Publish command = new Publish(
+        topic, bodies, nanoTime.getAsLong() + TIMEOUT_NANOS, replicas, role, isSequence);
     if (bus.isClustered() && !prefersLocal) {
       return sendToWriter(command, List.of());
     }
@@ -98,12 +103,7 @@ final class PublishRouter {
 
   private Future<Published> sendTo(Here writer, Publish command) {
     long left = command.deadline() - nanoTime.getAsLong();
-    Publish timed = new Publish(
-        command.topic(),
-        command.messages(),
-        writer.reading() + left,
-        command.replicas(),
-        command.role());
+    Publish timed = command.withDeadline(writer.reading() + left);
     return bus.ask(writer.instance(), timed, millisLeft(command) + GRACE_MILLIS, Published.class)
         .recover(problem -> Future.failedFuture(
             NodeBus.isAbsence(problem)

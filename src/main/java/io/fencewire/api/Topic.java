@@ -91,6 +91,17 @@ public final class Topic<T> {
         name, codec.encode(body), values == null, ArgumentCheck.given(options, "options")));
   }
 
+  /**
+   * Publishes messages in their order, and none after the first one that is refused. So if the outbox is full, you can publish the
+   * rest again later, and no message overtakes another.
+   *
+   * @return a future for each message, like that of {@link #publish(Object)}. Those behind a refused message fail, and are
+   *     {@linkplain FencewireFailure#isRetrySafe safe to retry}. An {@link IllegalArgumentException} means that its message can never be published
+   */
+  public List<Future<MessageId>> publishAll(List<T> bodies) {
+    return network.publishAll(name, ArgumentCheck.given(bodies, "bodies"), codec, values == null);
+  }
+
   /** Like {@link PeerNetwork#flush()}, for this topic. */
   public Future<Void> flush() {
     return flush(new PublishOptions());

@@ -6,7 +6,9 @@ import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The health checks that the parts and readers of a node add in this JVM. Thread-safe. */
 public final class HealthRegistry {
@@ -15,6 +17,7 @@ public final class HealthRegistry {
 
   private final LocalMap<Check, String> checks;
   private final LocalMap<DiskCheck, String> diskChecks;
+  private final LocalMap<ApplicationCheck, String> applicationChecks;
   private final String node;
 
   /** What a check looks for. */
@@ -45,10 +48,14 @@ public final class HealthRegistry {
 
   private record DiskCheck(Supplier<DiskCondition> condition) implements Shareable {}
 
+  private record ApplicationCheck(String cause, Supplier<Future<String>> finding)
+      implements Shareable {}
+
   /** The checks of this node. */
   public HealthRegistry(Vertx vertx, String node) {
     this.checks = vertx.sharedData().getLocalMap("fencewire.health");
     this.diskChecks = vertx.sharedData().getLocalMap("fencewire.health.disk");
+    this.applicationChecks = vertx.sharedData().getLocalMap("fencewire.health.application");
     this.node = node;
   }
 
@@ -73,6 +80,23 @@ public final class HealthRegistry {
     Check check = new Check(subject, finding);
     checks.put(check, node);
     return () -> checks.remove(check);
+  }
+
+  /** Adds an application's check for a cause of any name, and returns what removes it. */
+  public Runnable addForApplication(String cause, Supplier<Future<String>> finding) {
+    ApplicationCheck check = new ApplicationCheck(cause, finding);
+    applicationChecks.put(check, node);
+    return () -> applicationChecks.remove(check);
+  }
+
+  /** Runs the applications' checks, and returns the findings of each cause. */
+  public Map<String, List<Future<String>>> applicationFindings() {
+    return applicationChecks.entrySet().stream()
+        .filter(one -> one.getValue().equals(node))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.groupingBy(
+            ApplicationCheck::cause,
+            Collectors.mapping(check -> check.finding.get(), Collectors.toList())));
   }
 
   /** Whether any part has added a check of this subject. */

@@ -305,17 +305,23 @@ final class BatchWriter {
     tail.time = draft.time;
     List<Bytes> good = new ArrayList<>();
     int from = draft.numbers.size();
-    for (int i = from; i < from + count; i++) {
+    boolean hasEnded = false;
+    for (int i = from; i < from + count && !hasEnded; i++) {
       if (draft.isGood(i)) {
         good.add(draft.command.messages().get(i));
         draft.numbers.add(tail.messages + good.size());
       } else {
         draft.numbers.add(0L);
         draft.problem = "publish on topic '" + topic + "' failed validation: " + draft.results[i];
+        hasEnded = draft.command.isSequence();
+        if (hasEnded && draft.results[i].isOpen()) {
+          draft.obstacle = Published.Obstacle.NO_VERDICT;
+        }
       }
     }
     List<Batch> batches = number(topic, good, draft.time);
-    return new Unsigned(batches, draft.left() > 0 ? () -> {} : draft.end(remove(draft), false, 0));
+    return new Unsigned(
+        batches, draft.left() > 0 && !hasEnded ? () -> {} : draft.end(remove(draft), false, 0));
   }
 
   /** Fails the rest of a draft with a timeout. */

@@ -158,6 +158,10 @@ final class GossipBusHandler {
     onQuery(
         RoleQuestion.AskHubRole.class,
         () -> new RoleAnswer.HubRoleAnswer(isPrivate ? hubRole : ""));
+    onQuery(
+        RoleQuestion.AskDirectory.class,
+        () -> new RoleAnswer.DirectoryAnswer(
+            journal == null ? "" : Objects.toString(journal.options().folder(), "")));
     on(HistoryMessage.AskKept.class, this::awaitStored);
     on(AwaitCopies.class, this::awaitCopies);
     on(RoleQuestion.AskReceipt.class, this::awaitReceipt);
@@ -283,7 +287,10 @@ final class GossipBusHandler {
       if (failure.isEmpty() || !disk.options().requireDisk()) {
         NodeBus.answer(message, new RoleAnswer.Taken());
       } else {
-        NodeBus.fail(message, 0, failure);
+        NodeBus.fail(
+            message,
+            failure.equals(DiskJournal.DROPPED) ? HistoryMessage.AskKept.DROPPED : 0,
+            failure);
       }
     });
   }

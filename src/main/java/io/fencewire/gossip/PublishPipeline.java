@@ -109,6 +109,19 @@ final class PublishPipeline {
     String problem =
         closing.isEmpty() ? format.problem(command.topic(), command.messages()) : closing;
     int all = command.messages().size();
+    int valid =
+        problem.isEmpty() || !closing.isEmpty() || !command.isSequence() ? 0 : countValid(command);
+    if (valid > 0) {
+      String refusal =
+          format.problem(command.topic(), command.messages().subList(valid, valid + 1));
+      publish(
+          command.first(valid),
+          closing,
+          time,
+          first -> answer.accept(first.thenRefused(all - valid, refusal)),
+          now);
+      return;
+    }
     if (problem.isEmpty()
         && policy.awaitsGrant()) { // an outbox would take it, with a certificate that makes it void
       counters.add(GossipCounter.UNPUBLISHED, all);
@@ -145,6 +158,13 @@ final class PublishPipeline {
     Judge question =
         new Judge(command.topic(), command.messages(), writer.log(command.topic()), 0, time, null);
     validate(draft, question, new BatchVerdicts(all, now), all == 1, now);
+  }
+
+  /** How many messages come before the first one that the network's format can't carry. */
+  private int countValid(Publish command) {
+    return (int) command.messages().stream()
+        .takeWhile(body -> format.problem(command.topic(), List.of(body)).isEmpty())
+        .count();
   }
 
   /** The caller is told of a failed validation, so only a timeout of several messages is retried. */

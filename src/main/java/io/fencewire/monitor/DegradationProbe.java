@@ -3,17 +3,15 @@ package io.fencewire.monitor;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RuleStatus;
-import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.bus.message.StoreMessage;
-import io.fencewire.common.EnumNames;
-import io.fencewire.peer.MemberState;
 import io.fencewire.peer.Role;
-import io.fencewire.policy.PolicyState;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +38,28 @@ public final class DegradationProbe {
 
   /** A description for each possible cause; empty if it is absent, failed if that is unknown. */
   public static Map<String, Future<String>> checks(NodeBus bus) {
+    Map<String, Future<String>> checks = new HashMap<>(nodeChecks(bus));
+    bus.health()
+        .applicationFindings()
+        .forEach((cause, findings) -> checks.merge(
+            cause,
+            applicationSummary(bus, findings),
+            (own, added) -> added.compose(text -> withFinding(own, text))));
+    return checks;
+  }
+
+  /** No other check would show that an application hangs. */
+  private static Future<String> applicationSummary(NodeBus bus, List<Future<String>> findings) {
+    return Future.all(findings.stream()
+            .map(finding -> bus.call(() -> finding)
+                .timeout(PartClient.ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .otherwise("the application's check does not answer"))
+            .toList())
+        .map(all -> HealthRegistry.summary(
+            all.<String>list().stream().filter(text -> !text.isEmpty()).sorted().toList()));
+  }
+
+  private static Map<String, Future<String>> nodeChecks(NodeBus bus) {
     Future<Map<String, Long>> gossip =
         gauges(bus, bus.addresses().role(Role.GOSSIP), new RoleQuestion.AskStats());
     Future<Map<String, Long>> member =
@@ -49,7 +69,7 @@ public final class DegradationProbe {
     return Map.of(
         "disk",
         findings(bus, HealthRegistry.Subject.WRITE)
-            .compose(files -> withFiles(disk(gossip, history, member), files)),
+            .compose(files -> withFinding(disk(gossip, history, member), files)),
         "backlog",
         stuckRules(bus),
         "bridge",
@@ -61,7 +81,7 @@ public final class DegradationProbe {
         "enrolment",
         findings(bus, HealthRegistry.Subject.ENROLMENT),
         "membership",
-        member.compose(gauges -> membership(bus, gauges)),
+        membership(bus),
         "reader",
         findings(bus, HealthRegistry.Subject.READER),
         "redundancy",
@@ -89,11 +109,11 @@ public final class DegradationProbe {
         .map(HealthRegistry::summary);
   }
 
-  /** A file that fails counts, even if a part does not reply. */
-  private static Future<String> withFiles(Future<String> parts, String files) {
-    return files.isEmpty()
+  /** A finding counts, even if a part does not reply. */
+  private static Future<String> withFinding(Future<String> parts, String finding) {
+    return finding.isEmpty()
         ? parts
-        : parts.otherwise("").map(text -> text.isEmpty() ? files : text + "; " + files);
+        : parts.otherwise("").map(text -> text.isEmpty() ? finding : text + "; " + finding);
   }
 
   private static Future<Map<String, Long>> gauges(NodeBus bus, String address, BusRecord question) {
@@ -125,31 +145,14 @@ public final class DegradationProbe {
     return gauges.succeeded() && gauges.result().getOrDefault("disk_failing", 0L) > 0;
   }
 
-  /** A node that was off at its removal learns only of refusals. While a peer admits it, those mean nothing. */
-  private static Future<String> membership(NodeBus bus, Map<String, Long> gauges) {
-    PolicyState policy = bus.policy();
-    if (policy != null && policy.awaitsGrant()) {
-      return Future.succeededFuture(""); // the cause "enrolment" says why
-    }
-    if (policy != null && !policy.status().isActive()) {
-      MemberState state = policy.status().state();
-      return Future.succeededFuture("this node is "
-          + switch (state) {
-            case UNKNOWN -> "not admitted to its private network";
-            // A removal begins with a suspension, and the node gets no later policy.
-            case SUSPENDED -> "suspended or removed";
-            default -> EnumNames.of(state);
-          });
-    }
-    if (gauges.getOrDefault("refusals_in_a_row", 0L) == 0) {
-      return Future.succeededFuture("");
-    }
-    return new PartClient(bus)
-        .servers(new ServerCommand.AskStats(), ServerAnswer.ServerStats.class)
-        .timeout(PartClient.ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-        .map(servers ->
-            servers.values().stream().anyMatch(stats -> stats.gauges().getOrDefault("held", 0L) > 0)
-                ? ""
-                : "peers refuse this node; it may be suspended or removed");
+  private static Future<String> membership(NodeBus bus) {
+    return bus.askHere(
+            bus.addresses().policies(bus.jvm()),
+            new MemberMessage.AskAdmission(),
+            PartClient.ANSWER_MILLIS,
+            MemberMessage.Admission.class)
+        .map(MemberMessage.Admission::finding)
+        .recover(problem ->
+            NodeBus.isAbsence(problem) ? Future.succeededFuture("") : Future.failedFuture(problem));
   }
 }

@@ -31,6 +31,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Publish and subscribe, order, patterns, copies and replay. */
 final class MessageCases {
@@ -151,6 +152,18 @@ final class MessageCases {
   static void awaitedPublishesArriveInOrder(Caller app) {
     assertOneOrder(
         app, NUMBERS.stream().map(text -> await(app.texts().publish(text))).toList());
+  }
+
+  @AcceptanceCase(feature = Feature.ORDER)
+  static void aSequenceEndsAtItsFirstRefusal(Caller app) {
+    List<String> texts =
+        Stream.concat(NUMBERS.stream(), Stream.of("x".repeat(200_000), "late")).toList();
+    List<Future<MessageId>> results = app.texts().publishAll(texts);
+
+    assertThat(failure(results.get(NUMBERS.size()))).isInstanceOf(IllegalArgumentException.class);
+    assertThat(failure(results.get(NUMBERS.size() + 1))).hasMessageContaining("an earlier one");
+    assertOneOrder(
+        app, results.stream().limit(NUMBERS.size()).map(id -> await(id)).toList());
   }
 
   @AcceptanceCase(feature = Feature.ORDER, api = Api.JSON)

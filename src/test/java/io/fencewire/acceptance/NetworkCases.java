@@ -23,6 +23,7 @@ import io.fencewire.api.NodeClosingException;
 import io.fencewire.api.NodePresence;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.Presence;
 import io.fencewire.api.PublishOptions;
@@ -39,6 +40,7 @@ import io.fencewire.peer.PeerId;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -285,6 +287,18 @@ final class NetworkCases {
         assertThat(health.isUp()).as("%s: %s", jvm.name(), health).isTrue();
         assertThat(jvm.identity()).isEqualTo(jvms.get(0).identity());
         assertThat(jvm.webSocketUrl()).isEmpty();
+        await(jvm.network().membership().checkAdmitted());
+        assertThat(jvm.network().vertx().isClustered()).isEqualTo(jvms.size() > 1);
+
+        Subscription check = jvm.network().addHealthCheck("printer", () -> "no paper");
+        assertThat(await(jvm.health()).causes()).containsEntry("printer", "no paper");
+        await(check.cancel());
+        // Only a JVM with the component gossip has a directory.
+        assertThat(await(jvm.network()
+                .applicationDirectory()
+                .map(Path::toString)
+                .otherwise(Throwable::getMessage)))
+            .containsAnyOf("application", "does not run");
 
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (NodeMeterBinder binder = new NodeMeterBinder(jvm)) {

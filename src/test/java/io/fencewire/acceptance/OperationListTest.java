@@ -15,6 +15,8 @@ class OperationListTest {
       "old names, which only call the new ones",
       "(NodeVerticle|JsonGateway|JsonCommands|ConfiguredTable|GroupHub)\\..*",
       "the parts of a node, which it deploys and calls itself",
+      "NotStoredException\\..*",
+      "it needs a failing disk; PublishAllTest and the schedule presets call it",
       "NodeMeterBinder.busAddressFilter.*",
       "it is a filter for Vert.x's own metrics, and calls no node",
       "Fencewire.start\\(Vertx\\)",

@@ -8,6 +8,7 @@ import io.fencewire.peer.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,9 @@ public abstract class ApiAccess {
   /** Sets a reserved header, or removes it with null. Returns the envelope. */
   public abstract <T> Envelope<T> setReserved(
       Envelope<T> envelope, String name, @Nullable String text);
+
+  /** Gives a received envelope the source of its age. */
+  public abstract void setAge(Envelope<?> envelope, LongSupplier millis);
 
   public abstract PeerException peerException(Failure failure, String message);
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,7 @@ final class AttemptRunner {
       return Future.failedFuture(new HandlerCrashException());
     }
     if (!expiry.isExpired(message.body(), publishedAt)) {
-      return handler.attempt(context, List.of(message));
+      return attemptAll(List.of(message), index -> publishedAt);
     }
     try {
       expiry.report(message);
@@ -111,6 +112,12 @@ final class AttemptRunner {
     } catch (Throwable problem) {
       return Future.failedFuture(problem);
     }
+  }
+
+  /** Makes an admitted call with messages that have not expired. */
+  Future<Void> attemptAll(List<Message<Buffer>> messages, IntToLongFunction publishedAt) {
+    return handler.attempt(
+        context, messages, (body, index) -> expiry.markAge(body, publishedAt.applyAsLong(index)));
   }
 
   /** Ends an attempt that has failed, after so many known failures. */

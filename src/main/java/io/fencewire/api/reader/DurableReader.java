@@ -308,7 +308,8 @@ final class DurableReader<T> {
   /** Takes the next step: an attempt, a dead letter, or a gap. */
   private Future<?> step(List<ReaderItem<BodySlice>> call) {
     if (call.size() > 1) {
-      return handler.attempt(context, call.stream().map(DurableReader::copyOf).toList());
+      return runner.attemptAll(
+          call.stream().map(DurableReader::copyOf).toList(), index -> call.get(index).publishedAt);
     }
     ReaderItem<BodySlice> item = call.get(0);
     if (item.wasHandled) {

@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,12 +69,18 @@ public record ReaderHandler<T>(
     }
   }
 
-  /** Decodes messages and handles them in one call. It throws nothing. */
-  Future<Void> attempt(Context context, List<Message<Buffer>> messages) {
+  /**
+   * Decodes messages and handles them in one call. It throws nothing.
+   *
+   * @param onDecoded gets each decoded body with its index
+   */
+  Future<Void> attempt(
+      Context context, List<Message<Buffer>> messages, ObjIntConsumer<Object> onDecoded) {
     List<Message<T>> decoded = new ArrayList<>(messages.size());
     for (Message<Buffer> message : messages) {
       try {
         T body = codec.decode(message.body());
+        onDecoded.accept(body, decoded.size());
         decoded.add(new Message<>(message.id(), message.topic(), message.time(), body));
       } catch (Throwable problem) { // in Kotlin it may be any
         if (gaps == null) {

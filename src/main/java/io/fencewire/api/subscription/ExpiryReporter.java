@@ -2,6 +2,7 @@ package io.fencewire.api.subscription;
 
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Message;
+import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.LogText;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -52,6 +53,13 @@ public final class ExpiryReporter {
         ? 0
         : EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
     return millis == 0 ? Long.MAX_VALUE : millis - ageMillis(publishedAt);
+  }
+
+  /** Tells a decoded body its age, if it is an envelope, for {@link Envelope#remainingTimeToLive}. */
+  public void markAge(@Nullable Object body, long publishedAt) {
+    if (body instanceof Envelope<?> envelope) {
+      ApiAccess.get().setAge(envelope, () -> ageMillis(publishedAt));
+    }
   }
 
   /** Leaves the checks to a consumer that may send a message again. It gets a check just before each message. */

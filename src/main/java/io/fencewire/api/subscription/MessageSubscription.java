@@ -393,6 +393,7 @@ public final class MessageSubscription<T> {
       reportUndecodable(next.topic(), next.name(), problem);
       return;
     }
+    expiry.markAge(body, publishedAt);
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
     Message<T> message = new Message<>(next.name(), next.topic(), next.time(), body);

@@ -20,16 +20,32 @@ public sealed interface GossipCommand extends BusRecord {
    * @param deadline when the wait for peers ends, in the monotonic clock of the JVM that gossip is in
    * @param replicas those whose copies the caller will wait for, if it lists them
    * @param role their role, if it names one; else empty
+   * @param isSequence whether no message may be published after one that is refused
    */
   record Publish(
-      String topic, List<Bytes> messages, long deadline, List<PeerId> replicas, String role)
+      String topic,
+      List<Bytes> messages,
+      long deadline,
+      List<PeerId> replicas,
+      String role,
+      boolean isSequence)
       implements GossipCommand {
     /** This long after the deadline nothing more is written: the caller soon takes gossip for hung. */
     public static final long LATE_NANOS_MAX = 15_000_000_000L;
 
     /** One that names no replicas, by identity or by role. */
     public Publish(String topic, List<Bytes> messages, long deadline) {
-      this(topic, messages, deadline, List.of(), "");
+      this(topic, messages, deadline, List.of(), "", false);
+    }
+
+    /** The same with its first messages only. */
+    public Publish first(int count) {
+      return new Publish(topic, messages.subList(0, count), deadline, replicas, role, isSequence);
+    }
+
+    /** The same with a deadline in another JVM's clock. */
+    public Publish withDeadline(long other) {
+      return new Publish(topic, messages, other, replicas, role, isSequence);
     }
   }
 

@@ -60,6 +60,17 @@ public sealed interface MemberMessage extends BusRecord {
   /** Asks a JVM to publish the {@link Invalidated} messages that it still stores, and to reply with them. If it is published, the instances of groups repeat theirs. */
   record AskInvalidated() implements MemberMessage {}
 
+  /** Does the network let this node in? Answered with {@link Admission}. */
+  record AskAdmission() implements MemberMessage {}
+
+  /**
+   * Whether the network lets this node in.
+   *
+   * @param finding what health says; empty if the node is admitted
+   * @param refusal why the node is shut out; empty if it is admitted, or may only have to wait
+   */
+  record Admission(String finding, String refusal) implements MemberMessage {}
+
   /** Asks gossip for all {@link Invalidated} messages that it remembers of a topic or pattern. */
   record AskRevoked(String selector) implements MemberMessage {}
 }

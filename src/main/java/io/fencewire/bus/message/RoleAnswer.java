@@ -8,6 +8,7 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Bytes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,9 @@ public sealed interface RoleAnswer extends BusRecord {
       /** The publish queue is full. */
       QUEUE_FULL,
       /** The node has no grant yet. */
-      NOT_ENROLLED
+      NOT_ENROLLED,
+      /** The validator has given no verdict on a message of a sequence. */
+      NO_VERDICT
     }
 
     /** So many messages were not queued. */
@@ -141,6 +144,22 @@ public sealed interface RoleAnswer extends BusRecord {
     public static Published denied(LogId log, int count, String denial) {
       return new Published(
           log, Collections.nCopies(count, 0L), denial, null, null, true, 0, "", null);
+    }
+
+    /** The same with more messages at its end, which are refused. An earlier problem counts first. */
+    public Published thenRefused(int count, String laterProblem) {
+      List<Long> all = new ArrayList<>(numbers);
+      all.addAll(Collections.nCopies(count, 0L));
+      return new Published(
+          log,
+          all,
+          numbers.contains(0L) ? problem : laterProblem,
+          keeper,
+          writer,
+          isDenied,
+          timedOut == 0 ? 0 : timedOut + count,
+          full,
+          obstacle);
     }
 
     /** The same from this instance, which may be writing them to disk. */
@@ -169,4 +188,7 @@ public sealed interface RoleAnswer extends BusRecord {
 
   /** The role of this node's hubs; empty in an open network. */
   record HubRoleAnswer(String role) implements RoleAnswer {}
+
+  /** The value of {@code storage.directory}; empty if there is none. */
+  record DirectoryAnswer(String path) implements RoleAnswer {}
 }

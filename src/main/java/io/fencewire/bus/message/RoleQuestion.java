@@ -21,6 +21,9 @@ public sealed interface RoleQuestion extends BusRecord {
    */
   record AskWriter(String topic, List<RoleInstance> without) implements RoleQuestion {}
 
+  /** To gossip: where is its journal? Answered with {@link RoleAnswer.DirectoryAnswer}. */
+  record AskDirectory() implements RoleQuestion {}
+
   /** To gossip: which role do this node's hubs have? Answered with {@link RoleAnswer.HubRoleAnswer}. */
   record AskHubRole() implements RoleQuestion {}
 

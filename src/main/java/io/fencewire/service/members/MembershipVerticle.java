@@ -16,6 +16,7 @@ import io.fencewire.bus.message.MemberMessage.AskNotices;
 import io.fencewire.bus.message.MemberMessage.Document;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.ServerCommand.AskStats;
+import io.fencewire.common.LogLine;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
@@ -184,8 +185,8 @@ public final class MembershipVerticle extends VerticleBase {
     if (!version.equals(logged)) {
       logged = version;
       MemberStatus self = state.status();
-      LOG.atLevel(self.isActive() ? Level.INFO : Level.WARN)
-          .log("{}: policy {} of network {}: {}", node, version, state.network(), describe(self));
+      LogLine.at(LOG, self.isActive() ? Level.INFO : Level.WARN).log(
+          "{}: policy {} of network {}: {}", node, version, state.network(), describe(self));
     }
     PolicyRegistry.announce(vertx, bus);
     notifyOtherJvms();
@@ -307,6 +308,17 @@ public final class MembershipVerticle extends VerticleBase {
     }
   }
 
+  private Future<MemberMessage.Admission> admission() {
+    if (state.awaitsGrant()) {
+      return Future.succeededFuture(new MemberMessage.Admission("", "")); // its enrolment says why
+    }
+    Future<Boolean> hasPeer = refusals.count() == 0
+        ? Future.succeededFuture(false)
+        : client.network().peers().map(peers -> !peers.isEmpty());
+    return hasPeer.map(
+        has -> refusals.judge(state.status().state(), has, likelyCause(), nowMillis()));
+  }
+
   /** An invitation of {@code member add} has no secret, and admits only the key that the owner has added. */
   private String likelyCause() {
     return state.self().certificate().issuer() == null
@@ -335,6 +347,11 @@ public final class MembershipVerticle extends VerticleBase {
                   bytes -> NodeBus.answer(message, new Document(bytes)),
                   () -> message.reply(
                       new ReplyException(ReplyFailure.NO_HANDLERS, "this JVM has no store"))),
+              problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
+    } else if (message.body() instanceof MemberMessage.AskAdmission) {
+      admission()
+          .onComplete(
+              admission -> NodeBus.answer(message, admission),
               problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
     } else if (message.body() instanceof AskStats) {
       NodeBus.answer(

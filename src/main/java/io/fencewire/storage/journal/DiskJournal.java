@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /** The journal on disk. Thread-safe. docs/internals/formats.md describes its files. */
 public final class DiskJournal implements BatchStore, Closeable {
+  /** The reason that {@link #whenStored} gives if the write is not retried. */
+  public static final String DROPPED = "the write queue overflowed while the disk failed";
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 

@@ -176,9 +176,7 @@ final class JournalWriter {
     if (ended && !waiting.isEmpty()) {
       return "the journal is closed";
     }
-    return lastDropped.getOrDefault(first.log(), 0L) >= first.number()
-        ? "the write queue overflowed while the disk failed"
-        : "";
+    return lastDropped.getOrDefault(first.log(), 0L) >= first.number() ? DiskJournal.DROPPED : "";
   }
 
   /** The next step closes the segments, so that they can be rewritten without this topic. */
