@@ -62,7 +62,7 @@
     <!-- Tests provoke errors, which would bury the result. Their logs are in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Tests with these tags have profiles of their own. -->
-    <test.profileGroups>attack | cluster | process | storm | browser | prometheus | squid</test.profileGroups>
+    <test.profileGroups>attack | cluster | process | storm | browser | prometheus | squid | mosquitto</test.profileGroups>
     <test.excludedGroups>slow | ${test.profileGroups}</test.excludedGroups>
     <!-- What needs a library that its profile alone brings. -->
     <test.uncompiled>io/fencewire/browser/**</test.uncompiled>
@@ -142,6 +142,12 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-hazelcast</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- for MqttBridge; an application that uses it brings its own -->
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-mqtt</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- The admin port: REST, health, metrics, the page. -->
@@ -525,6 +531,7 @@
           <sourceFileIncludes>
             <sourceFileInclude>io/fencewire/*.java</sourceFileInclude>
             <sourceFileInclude>io/fencewire/api/*.java</sourceFileInclude>
+            <sourceFileInclude>io/fencewire/mqtt/*.java</sourceFileInclude>
             <sourceFileInclude>io/fencewire/peer/*.java</sourceFileInclude>
           </sourceFileIncludes>
           <legacyMode>true</legacyMode>
@@ -589,6 +596,7 @@
               <include>src/it/eventbus/**/*.java</include>
               <include>src/it/lan/*.java</include>
               <include>junit5/src/**/*.java</include>
+              <include>deploy/kafka-connect/src/**/*.java</include>
               <include>src/it/interop/driver/**/*.java</include>
               <include>src/it/interop/released/**/*.java</include>
             </includes>

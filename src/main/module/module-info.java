@@ -15,6 +15,8 @@ module io.fencewire {
   requires java.logging; // Bouncy Castle
   requires jdk.unsupported; // files past the cache of the system
   requires org.slf4j;
+  requires static io.netty.codec.mqtt; // these two only for MqttBridge
+  requires static io.vertx.mqtt;
   requires static io.opentelemetry.api; // these three only for OpenTelemetryAdapter
   requires static io.opentelemetry.context;
   requires static io.vertx.tracing.opentelemetry;
@@ -33,6 +35,7 @@ module io.fencewire {
 
   exports io.fencewire;
   exports io.fencewire.api;
+  exports io.fencewire.mqtt;
   exports io.fencewire.peer;
 
   opens io.fencewire to spring.beans, spring.core;

@@ -39,6 +39,7 @@ import io.fencewire.api.Reading;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.SilentReplicaException;
 import io.fencewire.api.TopicPattern;
+import io.fencewire.mqtt.MqttBridgeOptions;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.DialTarget;
@@ -85,7 +86,8 @@ import org.junit.jupiter.api.io.TempDir;
  * fail with it, the others throw, and the message says what is wrong.
  */
 class PublicMethodsTest {
-  private static final Set<String> CALLED = Set.of("io.fencewire", "io.fencewire.api");
+  private static final Set<String> CALLED =
+      Set.of("io.fencewire", "io.fencewire.api", "io.fencewire.mqtt");
 
   /** The program alone makes these. */
   private static final Set<Class<?>> OF_THE_PROGRAM = Set.of(
@@ -135,6 +137,7 @@ class PublicMethodsTest {
             new RoleOptions("till").getRights(),
             new EventBusBridgeOptions().addInbound("prices"),
             await(EventBusBridge.start(network, new EventBusBridgeOptions().addOutbound("stock"))),
+            new MqttBridgeOptions("127.0.0.1:1").addInbound("sensors/#", "readings"),
             new ProxyOptions(),
             new SilentReplicaException(
                 "a replica is silent",

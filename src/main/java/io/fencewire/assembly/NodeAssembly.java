@@ -15,6 +15,7 @@ import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.GroupSpec;
+import io.fencewire.options.MqttSettings;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
@@ -176,8 +177,8 @@ public final class NodeAssembly {
    *
    * <p>First come the membership of a private network, heartbeat, history, the file service, gossip, the configured
    * tables, the groups, the device list and enrolment, so that they are ready for the first connection. Then come the servers, which share a port,
-   * and the refresher, which starts to dial. Last come reach, work, the LAN beacons, the witness, the JSON gateway
-   * and the verticle that drains running jobs.
+   * and the refresher, which starts to dial. Last come reach, work, the LAN beacons, the witness, the JSON gateway,
+   * the MQTT bridge and the verticle that drains running jobs.
    *
    * @param context that of the verticle which deploys them
    * @param discovery the application's source of addresses
@@ -229,6 +230,10 @@ public final class NodeAssembly {
       parts.addAll(serverServices());
     }
     parts.add(new JsonGateway(node, options.groups().isEmpty() ? null : self));
+    MqttSettings mqtt = options.mqtt();
+    if (mqtt != null) {
+      parts.add(new ConfiguredMqttVerticle(node, mqtt));
+    }
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
     jobs = JobRegistry.acquire(vertx, node);
     jobs.setLimit(options.drain());

@@ -51,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * @param member how the node joins a private network
  * @param isWitness whether it reports its peers to presence watchers
  * @param groups the consumer groups of which it is the hub
+ * @param mqtt its MQTT bridge; null if it has none
  */
 public record NodeOptions(
     String node,
@@ -65,7 +66,8 @@ public record NodeOptions(
     Duration drain,
     MemberOptions member,
     boolean isWitness,
-    List<GroupSpec> groups) {
+    List<GroupSpec> groups,
+    @Nullable MqttSettings mqtt) {
   /** The options of a node without an invitation. */
   public NodeOptions(
       String node,
@@ -91,7 +93,8 @@ public record NodeOptions(
         drain,
         MemberOptions.NONE,
         false,
-        List.of());
+        List.of(),
+        null);
   }
 
   /** The default of {@link #drain}. */
@@ -181,7 +184,8 @@ public record NodeOptions(
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all),
         all.get(OptionKeys.PRESENCE_WITNESS),
-        GroupKeys.groups(all));
+        GroupKeys.groups(all),
+        MqttKeys.settings(all));
   }
 
   private static boolean usesLan(NodeSettings all, ServerOptions server) {
@@ -235,7 +239,7 @@ public record NodeOptions(
   public NodeOptions withKey(Path file) {
     return new NodeOptions(
         node, roles, file, server, heartbeat, gossip, refresh, reach, journal, drain, member,
-        isWitness, groups);
+        isWitness, groups, mqtt);
   }
 
   /**
@@ -257,14 +261,14 @@ public record NodeOptions(
         refresh.trustedOnly());
     return new NodeOptions(
         node, roles, key, server, heartbeat, gossip, saved, reach, journal, drain, member,
-        isWitness, groups);
+        isWitness, groups, mqtt);
   }
 
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(
         name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain, member,
-        isWitness, groups);
+        isWitness, groups, mqtt);
   }
 
   /**
@@ -307,7 +311,8 @@ public record NodeOptions(
         drain,
         member,
         isWitness,
-        groups);
+        groups,
+        mqtt);
   }
 
   /** Throws a {@link ConfigurationException} if the node could not keep its grant, or its enroller's ledger. */

@@ -386,6 +386,7 @@ final class OptionKeys {
             NetworkKeys.all(),
             ProxyKeys.all(),
             WebSocketKeys.all(),
+            MqttKeys.all(),
             FlightKeys.all(),
             AdminKeys.all())
         .<OptionKey<?>>flatMap(List::stream)

@@ -94,6 +94,7 @@ final class ProxyKeys {
     String key = name.toLowerCase(Locale.ROOT);
     return (key + value).contains("password")
         || (key + value).contains("authorization")
+        || (key.contains("mqtt") && value.contains("@"))
         || (key.contains("proxy")
             && (ProxyRules.hasCredentials(value) || !key.matches(".*(url|bypass|username|file)")));
   }

@@ -33,6 +33,8 @@ import io.fencewire.api.Topic;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.api.Topics;
 import io.fencewire.api.Work;
+import io.fencewire.mqtt.MqttBridge;
+import io.fencewire.mqtt.MqttBridgeOptions;
 import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
@@ -44,6 +46,7 @@ import io.vertx.core.streams.WriteStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The examples of the API's Javadoc, so that they compile. Each method is named after the type that shows it. */
 abstract class JavadocExamples {
@@ -278,6 +281,17 @@ abstract class JavadocExamples {
   void membership(PeerNetwork network) {
     Membership membership = network.membership();
     membership.onChange(status -> log(status.name() + " is " + status.state()));
+  }
+
+  void mqttBridge(PeerNetwork network) {
+    MqttBridgeOptions options = new MqttBridgeOptions("mqtt://127.0.0.1")
+        .addInbound("sensors/#", "readings/{name}")
+        .addOutbound("commands/{name}", "cmd/#");
+    MqttBridge.start(network, options).onFailure(problem -> log("no bridge: " + problem));
+  }
+
+  void healthCheck(PeerNetwork network, AtomicBoolean hasPaper) {
+    network.addHealthCheck("printer", () -> hasPaper.get() ? "" : "the printer has no paper");
   }
 
   void presence(PeerNetwork network) {

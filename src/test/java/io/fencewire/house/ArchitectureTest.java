@@ -36,6 +36,7 @@ class ArchitectureTest {
       HouseRules.ALL_LISTEN_IN_ONE_PLACE,
       HouseRules.SOCKETS_STAY_WITH_THE_SERVER,
       HouseRules.VERTX_INTERNALS_ARE_CONFINED,
+      HouseRules.LOGS_WORK_WITH_SLF4J_1,
       HouseRules.METRICS_ARE_ONLY_REPORTED,
       HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
       HouseRules.REPLICAS_CHANGE_BY_EVENTS,
@@ -139,6 +140,9 @@ class ArchitectureTest {
         imports("app.crawl", "server.ServerOptions"),
         imports("app.admin", "server.ServerOptions"),
         imports("options", "bus.NodeBus"),
+        imports("mqtt", "bus.NodeBus"),
+        imports("mqtt", "api.client.LogText"),
+        imports("mqtt", "common.OutageTimer"),
         imports("bus.message", "bus.NodeBus"),
         imports("protocol.aleo", "server.ServerOptions"),
         imports("server.net", "server.ServerOptions"));
@@ -146,6 +150,10 @@ class ArchitectureTest {
 
   private static Stream<Breach> otherBreaches() {
     return Stream.of(
+        breach(
+            HouseRules.LOGS_WORK_WITH_SLF4J_1,
+            "server",
+            "void f(org.slf4j.Logger log) { log.atInfo().log(); }"),
         new Breach(
             HouseRules.NO_CYCLES,
             List.of(

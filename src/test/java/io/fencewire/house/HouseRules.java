@@ -61,6 +61,7 @@ final class HouseRules {
       "io.fencewire.server.FlightRecorderAdapter",
       "io.fencewire.common.AtomicFiles",
       "io.fencewire.common.FileSnapshotStream",
+      "io.fencewire.common.LogLine",
       "io.fencewire.common.PrivateFiles",
       "io.fencewire.storage.file.StorageDirectory",
       "io.fencewire.storage.journal.DiskJournal",
@@ -149,6 +150,9 @@ final class HouseRules {
   /** Every room may know it. */
   private static final String BASICS = "common";
 
+  /** It uses the public API alone, so not even the basics. */
+  private static final String CONNECTOR = "mqtt";
+
   /** Who may know whom. A room that is not named here may know all others. */
   private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
       room(BASICS, ""),
@@ -231,13 +235,14 @@ final class HouseRules {
           "service.enrol",
           "api bus bus.message monitor peer policy protocol.identity protocol.wire service.members service.presence storage.file storage.journal"),
       room("monitor", "bus bus.message peer policy"),
+      room(CONNECTOR, "api peer"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
       room("app.admin", "api app.doctor bus bus.message monitor options peer policy protocol.wire"),
       // What a node can be told is known before anything of it is there.
       room(
           "options",
-          "server.flight gossip protocol.handshake heartbeat protocol.identity protocol.identity.aleo storage.journal server.net peer service.reach refresh"
+          "server.flight gossip protocol.handshake heartbeat protocol.identity protocol.identity.aleo storage.journal server.net peer service.reach refresh mqtt"
               + " server policy protocol.wire"));
 
   private static Map.Entry<String, Set<String>> room(String name, String others) {
@@ -259,7 +264,7 @@ final class HouseRules {
             "are ours outside of " + room + " and " + others,
             type -> isOurs(type)
                 && !room(type).equals(room)
-                && !room(type).equals(BASICS)
+                && (!room(type).equals(BASICS) || room.equals(CONNECTOR))
                 && !others.contains(room(type))));
   }
 
@@ -302,9 +307,13 @@ final class HouseRules {
               + " MessageRejectedException MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishRouter PublishOptions"
               + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
-              + " CodeOptions Enroller EnrolmentDecision EnrolmentRequest"
+              + " HealthCheckRegistration NotStoredException CodeOptions Enroller EnrolmentDecision EnrolmentRequest"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
+      room(
+          CONNECTOR,
+          "BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector InboundPublisher InboundSession LossReporter"
+              + " MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
       room("service.presence", "PeerIssuerClient PeerRecorder"),
       room(
           "service.devices",
@@ -466,6 +475,17 @@ final class HouseRules {
       .resideInAPackage("io.vertx.core.internal..")
       .because("that API may change in any Vert.x release");
 
+  static final ArchRule LOGS_WORK_WITH_SLF4J_1 = noClasses()
+      .that(describe("are not LogLine", type -> !isNamed(type, "io.fencewire.common.LogLine")))
+      .and(not(inRooms("app.launcher")))
+      .should()
+      .accessTargetWhere(
+          accessTo(
+              "needs SLF4J 2",
+              Pattern.compile(
+                  "org\\.slf4j\\.(Logger\\.(at\\w+|isEnabledForLevel|makeLoggingEventBuilder)|spi\\..*)")))
+      .because("Kafka Connect gives its plugins SLF4J 1.7");
+
   private static final Set<String> METRICS = Set.of(
       "io.fencewire.bus.message.RoleAnswer$RoleStats",
       "io.fencewire.bus.message.ServerAnswer$ServerStats");
@@ -579,7 +599,7 @@ final class HouseRules {
       .because("an event loop has no time to lose, and a test that sleeps is slow or wrong");
 
   /** What module-info exports; the root has an empty name. */
-  private static final Set<String> EXPORTED = Set.of("", "api", "peer");
+  private static final Set<String> EXPORTED = Set.of("", "api", CONNECTOR, "peer");
 
   /** The program starts nodes with it, and its constructor takes what only the program can make. */
   private static final String NODE_VERTICLE = "io.fencewire.NodeVerticle";

@@ -46,6 +46,10 @@ class ConfigurationReferenceTest {
           "In an Aleo network, `discovery.lan` and `discovery.direct` must be `false`, and the other `discovery` and `relay` keys have no effect.",
           "discovery.lan discovery.direct discovery.scope relay.rateLimit relay.maxCircuits relay.maxCircuitsPerPeer discovery.advertise proxy.url proxy.username proxy.password proxy.authorization proxy.caFile proxy.bypass webSocket.enabled webSocket.host webSocket.port webSocket.proxies webSocket.url webSocket.caFile"),
       new PageSection(
+          "The MQTT bridge",
+          "[The reference of the bridge](mqtt.md) has the rules for routes.",
+          "mqtt.broker mqtt.user mqtt.passwordFile mqtt.caFile mqtt.clientId mqtt.in mqtt.out mqtt.fromNow"),
+      new PageSection(
           "The admin port",
           "",
           "admin.enabled admin.host admin.port admin.exposed admin.names admin.tokenFile admin.metricsTokenFile admin.certificateFile admin.keyFile admin.maxClients"),

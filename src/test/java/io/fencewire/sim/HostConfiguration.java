@@ -102,7 +102,8 @@ final class HostConfiguration {
         parsed.drain(),
         parsed.member(),
         parsed.isWitness(),
-        groups);
+        groups,
+        parsed.mqtt());
   }
 
   @Override

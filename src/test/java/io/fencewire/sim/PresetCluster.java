@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last part of the schedule {@code presets}: a hub in two JVMs, an application in a third, and three devices behind NAT, of
+ * A part of the schedule {@code presets}: a hub in two JVMs, an application in a third, and three devices behind NAT, of
  * which one has a gateway. They open streams and publish while the bus loses frames, or a JVM dies or hangs. It checks PR22 to PR25.
  */
 final class PresetCluster {

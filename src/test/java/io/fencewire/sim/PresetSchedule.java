@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR32.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR35.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -23,12 +23,15 @@ public final class PresetSchedule implements Schedule {
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
     new Run(world).run();
-    if (world.violation() != null || !choices.oneIn(3)) {
-      return world.violation();
+    if (world.violation() == null && choices.oneIn(3)) {
+      world = new World(choices, trace);
+      new PresetCluster(world).run(PresetCluster.Fault.values()[choices.pick(4)]);
     }
-    World next = new World(choices, trace);
-    new PresetCluster(next).run(PresetCluster.Fault.values()[choices.pick(4)]);
-    return next.violation();
+    if (world.violation() == null) {
+      world = new World(choices, trace);
+      new PresetSensors(world).run();
+    }
+    return world.violation();
   }
 
   /** The state of one schedule. */

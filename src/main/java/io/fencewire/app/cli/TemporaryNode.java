@@ -105,7 +105,8 @@ final class TemporaryNode implements AutoCloseable {
             NodeOptions.DRAIN,
             member,
             false,
-            List.of()),
+            List.of(),
+            null),
         identity);
   }
 

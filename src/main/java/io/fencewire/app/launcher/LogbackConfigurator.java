@@ -53,6 +53,8 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
     logs.getLogger("io.micrometer.core.instrument.MeterRegistry").setLevel(Level.ERROR);
     // It warns on a machine that is offline. The address only names channels.
     logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+    // It logs a stack trace for each failed connect, which the MQTT bridge reports once.
+    logs.getLogger("io.vertx.mqtt.impl.MqttClientImpl").setLevel(Level.OFF);
     // It asks for access to JDK internals, for speed that a node does not need.
     logs.getLogger("com.hazelcast.instance.impl.HazelcastInstanceFactory").setLevel(Level.ERROR);
   }

@@ -1,0 +1,189 @@
+package io.fencewire.bench;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.NetworkOwner;
+import io.fencewire.Node;
+import io.fencewire.Preset;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.RoleOptions;
+import io.fencewire.mqtt.MqttBridge;
+import io.fencewire.mqtt.MqttBridgeOptions;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.mqtt.MqttClient;
+import io.vertx.mqtt.MqttClientOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The rate of the MQTT bridge beside that of a plain subscriber with QoS 1: {@code MqttBenchmark DIRECTORY [MESSAGES [ROUNDS]]}.
+ *
+ * <p>In turns, each drains a backlog of 100-byte messages from one Mosquitto, with a window of 256. The bridge's gateway fsyncs
+ * them in the directory, and sends them to a hub in this JVM meanwhile.
+ */
+public final class MqttBenchmark {
+  private static final int WINDOW = 256;
+  private static final int SENSOR_WINDOW = 20;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final Path folder;
+  private final int messages;
+  private final int port = freePort();
+
+  /** Measures from the first message to the last. To be used on one context. */
+  private final class RateMeter {
+    private final Promise<Double> rate = Promise.promise();
+    private long begun;
+    private int count;
+
+    void count() {
+      if (count++ == 0) {
+        begun = System.nanoTime();
+      } else if (count == messages) {
+        rate.complete(messages * 1e9 / (System.nanoTime() - begun));
+      }
+    }
+  }
+
+  private MqttBenchmark(Path folder, int messages) throws IOException {
+    this.folder = folder;
+    this.messages = messages;
+  }
+
+  /** Prints one line for each round. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Path folder = Files.createTempDirectory(Path.of(arguments[0]), "mqtt");
+    MqttBenchmark benchmark =
+        new MqttBenchmark(folder, arguments.length > 1 ? Integer.parseInt(arguments[1]) : 300_000);
+    Process broker = benchmark.startBroker();
+    try {
+      benchmark.run(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 7);
+    } finally {
+      broker.destroyForcibly();
+      benchmark.vertx.close().await();
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  /** Without snapshots, which would slow the baseline down too. */
+  private Process startBroker() throws IOException {
+    Path configuration = Files.write(
+        folder.resolve("mosquitto.conf"),
+        List.of(
+            "listener " + port + " 127.0.0.1",
+            "allow_anonymous true",
+            "max_queued_messages 0",
+            "log_dest none"));
+    return new ProcessBuilder("/usr/sbin/mosquitto", "-c", configuration.toString())
+        .inheritIO()
+        .start();
+  }
+
+  private Node startGateway() throws IOException {
+    int hubPort = freePort();
+    String directory = folder.resolve("owner").toString();
+    String hub = NetworkOwner.createWithHubRole(
+            vertx, directory, "bench", 1, "127.0.0.1:" + hubPort)
+        .await();
+    NetworkOwner owner =
+        NetworkOwner.open(vertx, directory).await().with(new OwnerOptions().setOffline(true));
+    owner
+        .setRole(new RoleOptions("site").addPublish("readings").addRead("readings"))
+        .await();
+    String site = owner.invite("site", "site").await();
+    start(Preset.HUB, hub, hubPort);
+    return start(Preset.GATEWAY, site, 0);
+  }
+
+  private Node start(Preset preset, String invitation, int listenPort) {
+    return Fencewire.start(
+            vertx,
+            new FencewireOptions()
+                .setPreset(preset)
+                .setDataDirectory(folder.resolve(preset.name()).toString())
+                .setListen("127.0.0.1", listenPort)
+                .setInvitation(invitation))
+        .await();
+  }
+
+  private void run(int rounds) throws IOException, InterruptedException {
+    Node gateway = startGateway();
+    MqttBridgeOptions options =
+        new MqttBridgeOptions("127.0.0.1:" + port).addInbound("bridged/#", "readings");
+    MqttBridge first = MqttBridge.start(gateway.network(), options).await();
+    MqttClient subscriber = client("plain");
+    subscriber
+        .connect(port, "127.0.0.1")
+        .compose(connected -> subscriber.subscribe("plain/#", 1))
+        .await();
+    vertx.timer(2_000).await(); // both subscribe meanwhile
+    Future.all(subscriber.disconnect(), first.close()).await();
+
+    for (int round = 1; round <= rounds; round++) {
+      fill("plain/");
+      RateMeter plain = new RateMeter();
+      MqttClient client = client("plain").publishHandler(message -> plain.count());
+      double baseline = client
+          .connect(port, "127.0.0.1")
+          .compose(connected -> plain.rate.future())
+          .await();
+      client.disconnect().await();
+
+      fill("bridged/");
+      RateMeter bridged = new RateMeter();
+      var published = gateway.network().subscribe("readings").handler(message -> bridged.count());
+      MqttBridge bridge = MqttBridge.start(gateway.network(), options).await();
+      double rate = bridged.rate.future().await();
+      Future.all(published.cancel(), bridge.close()).await();
+      gateway
+          .network()
+          .flush(new PublishOptions().setTimeout(Duration.ofMinutes(2)))
+          .await();
+      System.out.printf(
+          "round %d: plain subscriber %.0f, bridge %.0f messages a second; ratio %.2f%n",
+          round, baseline, rate, rate / baseline);
+    }
+  }
+
+  private MqttClient client(String id) {
+    MqttClientOptions options = new MqttClientOptions()
+        .setClientId(id)
+        .setCleanSession(false)
+        .setMaxInflightQueue(SENSOR_WINDOW);
+    options.setVersion(5);
+    options.setSessionExpireInterval(3_600L);
+    options.setReceiveMaximum(WINDOW);
+    return MqttClient.create(vertx, options);
+  }
+
+  private void fill(String prefix) throws InterruptedException {
+    Semaphore window = new Semaphore(SENSOR_WINDOW);
+    MqttClient sensor = client("sensor").publishCompletionHandler(id -> window.release());
+    sensor.connect(port, "127.0.0.1").await();
+    Buffer body = Buffer.buffer(new byte[100]);
+    for (int i = 0; i < messages; i++) {
+      window.acquire();
+      sensor
+          .publish(prefix + i % 100, body, MqttQoS.AT_LEAST_ONCE, false, false)
+          .onFailure(Throwable::printStackTrace);
+    }
+    window.acquire(SENSOR_WINDOW);
+    sensor.disconnect().await();
+  }
+}

@@ -1,0 +1,109 @@
+package io.fencewire.mqtt;
+
+import io.vertx.core.Future;
+import io.vertx.mqtt.messages.MqttConnAckMessage;
+import io.vertx.mqtt.messages.MqttPublishMessage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps one {@link BrokerConnection} open under one client id, and says why it has none. */
+final class BrokerConnector {
+  private static final int RETRY_TICKS_MAX = 5;
+
+  /** Two clients with one id end each other's connections sooner than this. */
+  private static final int STABLE_TICKS = 2 * RETRY_TICKS_MAX;
+
+  /** The user of the connections. */
+  interface Listener {
+    void opened(BrokerConnection connection, MqttConnAckMessage answer);
+
+    void received(BrokerConnection connection, MqttPublishMessage message);
+  }
+
+  private final BridgeContext bridge;
+  private final String clientId;
+  private final boolean isPersistent;
+  private final Listener listener;
+  private final ProblemReporter problem;
+  private @Nullable BrokerConnection connection;
+  private int failures;
+  private int shortConnections;
+  private int waitTicks;
+  private boolean isClosed;
+
+  BrokerConnector(BridgeContext bridge, String clientId, boolean isPersistent, Listener listener) {
+    this.bridge = bridge;
+    this.clientId = clientId;
+    this.isPersistent = isPersistent;
+    this.listener = listener;
+    this.problem = new ProblemReporter(
+        bridge.millis(),
+        "client " + clientId + " is connected to " + bridge.options().broker());
+  }
+
+  /** The open connection, or null. */
+  @Nullable
+  BrokerConnection connection() {
+    return connection != null && connection.isOpen() ? connection : null;
+  }
+
+  void tick() {
+    BrokerConnection current = connection;
+    if (current == null) {
+      if (!isClosed && --waitTicks <= 0) {
+        connect();
+      }
+      return;
+    }
+    current.tick();
+    if (current.isOpen() && current.ticks() == STABLE_TICKS) {
+      failures = 0;
+      shortConnections = 0;
+      problem.clear();
+    }
+  }
+
+  private void connect() {
+    BrokerConnection next = new BrokerConnection(
+        bridge.vertx(), bridge.options(), clientId, isPersistent, listener::received);
+    connection = next;
+    next.opened().onSuccess(answer -> {
+      if (next.isOpen()) {
+        if (!isFlapping()) {
+          problem.clear();
+        }
+        listener.opened(next, answer);
+      }
+    });
+    next.closed().onSuccess(reason -> closed(next, reason));
+  }
+
+  private boolean isFlapping() {
+    return shortConnections >= 3;
+  }
+
+  private void closed(BrokerConnection ended, String reason) {
+    connection = null;
+    waitTicks = Math.min(++failures, RETRY_TICKS_MAX);
+    boolean wasOpen = ended.opened().succeeded();
+    shortConnections = wasOpen && ended.ticks() < STABLE_TICKS ? shortConnections + 1 : 0;
+    if (!isClosed) {
+      problem.set(
+          isFlapping()
+              ? "the broker " + bridge.options().broker()
+                  + " keeps closing the connection of client " + clientId
+                  + "; if another bridge uses that broker, give it another client id"
+              : "no connection to the broker " + bridge.options().broker() + ": " + reason);
+    }
+  }
+
+  Stream<String> problems() {
+    return isClosed ? Stream.empty() : problem.stream();
+  }
+
+  /** See {@link BrokerConnection#close}. */
+  Future<Void> close(boolean endsSession) {
+    isClosed = true;
+    return connection == null ? Future.succeededFuture() : connection.close(endsSession);
+  }
+}

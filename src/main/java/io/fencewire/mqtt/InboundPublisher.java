@@ -1,0 +1,237 @@
+package io.fencewire.mqtt;
+
+import io.fencewire.api.Envelope;
+import io.fencewire.api.NotStoredException;
+import io.fencewire.mqtt.InboundQueue.Delivery;
+import io.fencewire.mqtt.InboundQueue.Entry;
+import io.fencewire.peer.MessageId;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the messages of one MQTT session in their order, and acknowledges each when the node has fsynced it. While the node
+ * takes none, they stay unacknowledged, so the broker keeps them and all later ones.
+ */
+final class InboundPublisher {
+  /** No node takes a larger message, so the queue need not hold one. */
+  private static final int BODY_MAX = 128 * 1024;
+
+  /** About what a queued message takes besides its content. */
+  private static final int OVERHEAD = 256;
+
+  private final InboundQueue<Received> queue = new InboundQueue<>();
+  private final BiFunction<MqttRoute, List<Envelope<Buffer>>, List<Future<MessageId>>> node;
+  private final Executor context;
+  private final LongSupplier millis;
+  private final LossReporter losses;
+  private final ProblemReporter problem;
+  private final Runnable onProgress;
+  // The next step after a failure. It waits for a tick.
+  private @Nullable Runnable retry;
+  private boolean isScheduled;
+  private boolean isClosed;
+
+  private record Received(
+      Envelope<Buffer> envelope, @Nullable Duration timeToLive, long millis) {
+    /** The wait in this queue counts. The consumers report a message that has expired here. */
+    Envelope<Buffer> at(long now) {
+      return timeToLive == null
+          ? envelope
+          : envelope.setTimeToLive(
+              Duration.ofMillis(Math.max(1, timeToLive.toMillis() - (now - millis))));
+    }
+  }
+
+  /**
+   * Creates an empty one.
+   *
+   * @param node calls {@code publishAll} on a route's topic
+   * @param context runs a task after those that are queued already
+   * @param onProgress is called after each batch
+   */
+  InboundPublisher(
+      BiFunction<MqttRoute, List<Envelope<Buffer>>, List<Future<MessageId>>> node,
+      Executor context,
+      LongSupplier millis,
+      LossReporter losses,
+      Runnable onProgress) {
+    this.node = node;
+    this.context = context;
+    this.millis = millis;
+    this.losses = losses;
+    this.problem = new ProblemReporter(millis, "the node takes the broker's messages");
+    this.onProgress = onProgress;
+  }
+
+  /**
+   * Queues a message.
+   *
+   * @param size the bytes of its body, key and headers
+   * @param acknowledgement null for QoS 0
+   */
+  void add(
+      MqttRoute route, Envelope<Buffer> message, int size, @Nullable Runnable acknowledgement) {
+    if (size > BODY_MAX) {
+      refused(message, "it has " + size + " bytes, and the limit is 128 KiB");
+      skip(acknowledgement);
+      return;
+    }
+    Received received = new Received(message, message.timeToLive(), millis.getAsLong());
+    if (!queue.add(
+        new Entry<>(new Delivery<>(route, received), size + OVERHEAD, acknowledgement))) {
+      losses.add(
+          LossReporter.Kind.OVERFLOW,
+          1,
+          "the node takes no messages of " + route.filter()
+              + " now. With QoS 1 they would wait at the broker");
+    }
+    schedule();
+  }
+
+  /** Acknowledges a message in its turn, without publishing it. */
+  void skip(@Nullable Runnable acknowledgement) {
+    if (acknowledgement != null) {
+      queue.add(new Entry<>(null, OVERHEAD, acknowledgement));
+      schedule();
+    }
+  }
+
+  /** See {@link InboundQueue#reconnect}. */
+  void reconnect(boolean hasSession) {
+    int dropped = queue.reconnect(hasSession);
+    if (dropped > 0) {
+      losses.add(
+          LossReporter.Kind.REFUSED,
+          dropped,
+          "the broker has lost its copies while the node took no messages");
+    }
+  }
+
+  /** The messages of one read from the socket then share a batch. */
+  private void schedule() {
+    if (!isScheduled) {
+      isScheduled = true;
+      context.execute(() -> {
+        isScheduled = false;
+        publish();
+      });
+    }
+  }
+
+  /** Retries the step that has failed, if one has. */
+  void tick() {
+    Runnable step = retry;
+    retry = null;
+    if (step != null) {
+      step.run();
+    }
+  }
+
+  private void publish() {
+    List<Delivery<Received>> batch = retry == null && !isClosed ? queue.begin() : List.of();
+    if (batch.isEmpty()) {
+      return;
+    }
+    long now = millis.getAsLong();
+    List<Future<MessageId>> results;
+    try {
+      results = node.apply(
+          batch.get(0).route(), batch.stream().map(one -> one.message().at(now)).toList());
+    } catch (RuntimeException noTopic) {
+      queue.end(0);
+      stall(batch, noTopic, this::publish);
+      return;
+    }
+    Future.join(results).onComplete(all -> published(batch, results));
+  }
+
+  private void published(List<Delivery<Received>> batch, List<Future<MessageId>> results) {
+    int stored = (int) results.stream().takeWhile(Future::succeeded).count();
+    Throwable failure = stored == batch.size() ? null : results.get(stored).cause();
+    if (failure instanceof NotStoredException unstored) {
+      long taken = results.stream()
+          .takeWhile(one -> one.succeeded() || one.cause() instanceof NotStoredException)
+          .count();
+      stall(batch, unstored, () -> awaitDisk(batch, (int) taken, unstored));
+    } else if (failure instanceof IllegalArgumentException) {
+      refused(batch.get(stored).message().envelope(), String.valueOf(failure.getMessage()));
+      advance(stored + 1);
+    } else if (failure == null) {
+      advance(stored);
+    } else {
+      queue.end(stored);
+      stall(batch, failure, this::publish);
+    }
+  }
+
+  /** These messages are published, and the node retries their write. To publish them again would only repeat them. */
+  private void awaitDisk(List<Delivery<Received>> batch, int taken, NotStoredException first) {
+    first.checkStored().onComplete(stored -> advance(taken), failure -> {
+      if (failure instanceof NotStoredException) {
+        stall(batch, failure, () -> awaitDisk(batch, taken, first));
+      } else {
+        queue.end(0);
+        stall(batch, failure, this::publish);
+      }
+    });
+  }
+
+  private void advance(int finished) {
+    queue.end(finished);
+    queue.setStalled(false);
+    problem.clear();
+    publish();
+    onProgress.run();
+  }
+
+  private void stall(List<Delivery<Received>> batch, Throwable cause, Runnable next) {
+    retry = next;
+    queue.setStalled(true);
+    problem.set("the messages of " + batch.get(0).route().filter() + " wait at the broker", cause);
+    onProgress.run();
+  }
+
+  private void refused(Envelope<Buffer> message, String why) {
+    losses.add(
+        LossReporter.Kind.REFUSED,
+        1,
+        "the last one was on " + MqttText.quoted(String.valueOf(message.key())) + " (" + why + ")");
+  }
+
+  /** How many messages are not finished. */
+  int size() {
+    return queue.size();
+  }
+
+  /** See {@link InboundQueue#needsPause}. */
+  boolean needsPause() {
+    return queue.needsPause();
+  }
+
+  /** Whether it waits for a retry. */
+  boolean isWaiting() {
+    return retry != null;
+  }
+
+  /** Publishes nothing more. The broker repeats only the messages that it awaits an acknowledgement for. */
+  void close() {
+    if (queue.unawaitedCount() > 0) {
+      losses.add(
+          LossReporter.Kind.OVERFLOW,
+          queue.unawaitedCount(),
+          "the bridge has closed before the node could take them");
+    }
+    isClosed = true;
+  }
+
+  Stream<String> problems() {
+    return problem.stream();
+  }
+}
