@@ -24,17 +24,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * The rate of the MQTT bridge beside that of a plain subscriber with QoS 1: {@code MqttBenchmark DIRECTORY [MESSAGES [ROUNDS]]}.
  *
- * <p>In turns, each drains a backlog of 100-byte messages from one Mosquitto, with a window of 256. The bridge's gateway fsyncs
+ * <p>In turns, each drains a backlog of 100-byte messages from one Mosquitto, with the same window. The bridge's gateway fsyncs
  * them in the directory, and sends them to a hub in this JVM meanwhile.
  */
 public final class MqttBenchmark {
-  private static final int WINDOW = 256;
-  private static final int SENSOR_WINDOW = 20;
+  private static final int WINDOW = 2_048;
+  private static final int SENSOR_WINDOW = 200;
 
   private final Vertx vertx = Vertx.vertx();
   private final Path folder;
@@ -62,15 +63,15 @@ public final class MqttBenchmark {
   }
 
   /** Prints one line for each round. */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
+  public static void main(String[] arguments) throws IOException {
     Path folder = Files.createTempDirectory(Path.of(arguments[0]), "mqtt");
     MqttBenchmark benchmark =
         new MqttBenchmark(folder, arguments.length > 1 ? Integer.parseInt(arguments[1]) : 300_000);
     Process broker = benchmark.startBroker();
+    Runtime.getRuntime().addShutdownHook(new Thread(broker::destroyForcibly));
     try {
       benchmark.run(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 7);
     } finally {
-      broker.destroyForcibly();
       benchmark.vertx.close().await();
     }
   }
@@ -89,6 +90,7 @@ public final class MqttBenchmark {
             "listener " + port + " 127.0.0.1",
             "allow_anonymous true",
             "max_queued_messages 0",
+            "max_inflight_messages " + SENSOR_WINDOW,
             "log_dest none"));
     return new ProcessBuilder("/usr/sbin/mosquitto", "-c", configuration.toString())
         .inheritIO()
@@ -99,7 +101,7 @@ public final class MqttBenchmark {
     int hubPort = freePort();
     String directory = folder.resolve("owner").toString();
     String hub = NetworkOwner.createWithHubRole(
-            vertx, directory, "bench", 1, "127.0.0.1:" + hubPort)
+            vertx, directory, "bench", 2, "127.0.0.1:" + hubPort)
         .await();
     NetworkOwner owner =
         NetworkOwner.open(vertx, directory).await().with(new OwnerOptions().setOffline(true));
@@ -122,7 +124,7 @@ public final class MqttBenchmark {
         .await();
   }
 
-  private void run(int rounds) throws IOException, InterruptedException {
+  private void run(int rounds) throws IOException {
     Node gateway = startGateway();
     MqttBridgeOptions options =
         new MqttBridgeOptions("127.0.0.1:" + port).addInbound("bridged/#", "readings");
@@ -172,18 +174,29 @@ public final class MqttBenchmark {
     return MqttClient.create(vertx, options);
   }
 
-  private void fill(String prefix) throws InterruptedException {
-    Semaphore window = new Semaphore(SENSOR_WINDOW);
-    MqttClient sensor = client("sensor").publishCompletionHandler(id -> window.release());
-    sensor.connect(port, "127.0.0.1").await();
+  /** Each acknowledgement lets the sensor publish the next message. */
+  private void fill(String prefix) {
     Buffer body = Buffer.buffer(new byte[100]);
-    for (int i = 0; i < messages; i++) {
-      window.acquire();
-      sensor
-          .publish(prefix + i % 100, body, MqttQoS.AT_LEAST_ONCE, false, false)
-          .onFailure(Throwable::printStackTrace);
-    }
-    window.acquire(SENSOR_WINDOW);
-    sensor.disconnect().await();
+    MqttClient sensor = client("sensor");
+    Promise<Void> filled = Promise.promise();
+    AtomicInteger sent = new AtomicInteger();
+    AtomicInteger acknowledged = new AtomicInteger();
+    Runnable publish = () -> {
+      int number = sent.getAndIncrement();
+      if (number < messages) {
+        sensor
+            .publish(prefix + number % 100, body, MqttQoS.AT_LEAST_ONCE, false, false)
+            .onFailure(filled::tryFail);
+      }
+    };
+    sensor.publishCompletionHandler(id -> {
+      publish.run();
+      if (acknowledged.incrementAndGet() == messages) {
+        filled.complete();
+      }
+    });
+    sensor.connect(port, "127.0.0.1").await();
+    IntStream.range(0, SENSOR_WINDOW).forEach(first -> publish.run());
+    filled.future().eventually(sensor::disconnect).await();
   }
 }

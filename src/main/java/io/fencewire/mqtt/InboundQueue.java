@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
  * published and acknowledged, so only one batch runs at a time.
  */
 final class InboundQueue<M> {
-  /** The broker sends at most so many messages with QoS 1 that are not acknowledged. */
-  static final int WINDOW = 256;
+  /** The broker sends at most so many messages with QoS 1 that are not acknowledged. That is two batches, so one arrives while the other is written. */
+  static final int WINDOW = 2_048;
+
+  /** A window of large messages would take more memory than a gateway has. */
+  static final long BYTES_MAX = 32L << 20;
 
   /** The limits for messages that the broker does not wait for. */
   static final int UNAWAITED_COUNT_MAX = 10_000;
@@ -36,6 +39,7 @@ final class InboundQueue<M> {
   private final ArrayDeque<Entry<M>> running = new ArrayDeque<>();
   private final ArrayDeque<Entry<M>> waiting = new ArrayDeque<>();
   private int awaitedCount;
+  private long bytes;
   private long unawaitedBytes;
   private boolean isStalled;
 
@@ -50,6 +54,7 @@ final class InboundQueue<M> {
   }
 
   private void count(Entry<M> entry, int sign) {
+    bytes += (long) sign * entry.size;
     if (entry.acknowledgement == null) {
       unawaitedBytes += (long) sign * entry.size;
     } else {
@@ -71,11 +76,11 @@ final class InboundQueue<M> {
   }
 
   /**
-   * Whether to stop reading from the broker. That lets a burst with QoS 0 pass without loss. In a stall reading goes on, or the
-   * connection would time out, unless the broker ignores the window.
+   * Whether to stop reading from the broker. That lets a burst with QoS 0 pass without loss. In a stall reading goes on while
+   * memory permits, because a paused connection times out.
    */
   boolean needsPause() {
-    return (isFull() && !isStalled) || awaitedCount > 4 * WINDOW;
+    return (isFull() && !isStalled) || bytes >= BYTES_MAX;
   }
 
   /** Begins a batch: the oldest messages, as far as they have one route. It is empty if none waits, or if a batch runs. */
@@ -87,14 +92,14 @@ final class InboundQueue<M> {
       finish(waiting.remove());
     }
     List<Delivery<M>> batch = new ArrayList<>();
-    long bytes = 0;
-    while (!waiting.isEmpty() && batch.size() < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) {
+    long batchBytes = 0;
+    while (!waiting.isEmpty() && batch.size() < BATCH_COUNT_MAX && batchBytes < BATCH_BYTES_MAX) {
       Delivery<M> next = waiting.element().delivery;
       if (next == null || (!batch.isEmpty() && !next.route.equals(batch.get(0).route))) {
         break;
       }
       batch.add(next);
-      bytes += waiting.element().size;
+      batchBytes += waiting.element().size;
       running.add(waiting.remove());
     }
     return batch;
@@ -136,7 +141,7 @@ final class InboundQueue<M> {
     for (Entry<M> entry : earlier) {
       boolean isRepeated = hasSession && entry.acknowledgement != null;
       if (entry.delivery != null && !isRepeated) {
-        boolean fits = entry.acknowledgement == null || unawaitedBytes < 5 * UNAWAITED_BYTES_MAX;
+        boolean fits = entry.acknowledgement == null || bytes < BYTES_MAX;
         dropped += fits ? 0 : 1;
         if (fits) {
           Entry<M> kept = new Entry<>(entry.delivery, entry.size, null);

@@ -131,6 +131,16 @@ class InboundPublisherTest {
   }
 
   @Test
+  void largeMessagesPauseReadingAlsoInAStall() {
+    receive("a");
+    calls.remove().end(0, FULL);
+    while (!publisher.needsPause() && publisher.size() < InboundQueue.WINDOW) {
+      publisher.add(ROUTE, Envelope.of(Buffer.buffer()), 128 * 1024, () -> {});
+    }
+    assertThat(publisher.size()).isBetween(250, 260);
+  }
+
+  @Test
   void aNewConnectionKeepsOnlyWhatTheBrokerWillNotRepeat() {
     receive("repeated");
     receiveWithQos0(1);
