@@ -69,6 +69,8 @@ def serve_at(url: str, commands: str, start: Json, probe: Json, handle: Callable
                 raise ConnectionError(message)
             if frame["address"] == "start":
                 print(f"started at {commands}", flush=True)
+            elif frame["address"] == "probe":
+                print(f"idle at {commands}", flush=True)
             elif "replyAddress" in frame:
                 try:
                     reply = handle(frame["body"])

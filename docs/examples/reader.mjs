@@ -51,6 +51,8 @@ function read(url, commands) {
       send({ type: "send", address: replyAddress, body: reply }); // {} acknowledges it
     } else if (address === "start") {
       console.log(`started at ${commands}`);
+    } else if (address === "probe") {
+      console.log(`idle at ${commands}`);
     } else if (address === orders) {
       console.error(`orders ${body.from} to ${body.to} are missing: ${body.reason}`);
     }
