@@ -662,6 +662,7 @@ public final class AckClient implements StoreWatcher {
         || log.named.includes(peer.id);
     RangeSet files = log.files.isEmpty()
             || mode == AckMode.RECEIVED
+            || !(isNamed || policy.mayUseContentAt(peer.id, log))
             || !(isNamed || mode != AckMode.NOW || isUpstream(peer))
         ? new RangeSet()
         : numbers.intersect(log.files);

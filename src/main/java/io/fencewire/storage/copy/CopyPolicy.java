@@ -454,6 +454,11 @@ final class CopyPolicy {
     return route == Route.HUB_ROLE || route == Route.TRUSTED_UPLINK;
   }
 
+  /** Whether it helps if a node downloads a log's files. For an outbox only hubs and gateways do; any other may be a device on a metered link. */
+  boolean mayUseContentAt(PeerId peer, OwnLogCopies log) {
+    return !log.isInOutbox() || routeTo(peer, log) != Route.OTHER;
+  }
+
   /** The nodes whose copies an outbox waits for: those of the role, or else the hubs that it reaches now. */
   Set<PeerId> hubs(OwnLogCopies log) {
     return role() != null
