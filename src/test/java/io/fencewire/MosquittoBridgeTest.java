@@ -189,9 +189,12 @@ class MosquittoBridgeTest {
       sensor.publish(
           "sensors/door/video", Buffer.buffer(new byte[size]), false, MqttProperties.NO_PROPERTIES);
     }
+    MqttProperties many = new MqttProperties();
+    IntStream.range(0, 4_000).forEach(number -> many.add(new UserProperty("a", "b")));
+    sensor.publish("sensors/door/many", Buffer.buffer(), false, many);
     sensor.count("sensors/door/a", 300, 600);
     untilCounted(readings, 600);
-    assertThat(finding()).contains("can't take 2 messages");
+    assertThat(finding()).contains("can't take 3 messages", "sensors/door/many", "64");
     assertThat(broker.log().lines().filter(line -> line.contains(" as fencewire-")))
         .as("its connections")
         .hasSize(1);
@@ -208,7 +211,7 @@ class MosquittoBridgeTest {
     await(gateway.close());
     broker.connect().count("sensors/door/a", 0, 1_200);
     startGateway();
-    untilFinding("the broker has dropped 200 messages");
+    untilFinding("the broker has dropped 201 messages"); // with the probe
     untilCounted(site.collect("readings/oslo"), 1_000);
 
     await(gateway.close());
@@ -217,6 +220,22 @@ class MosquittoBridgeTest {
     startGateway();
     untilFinding("the broker has lost 1 session,", "sensors/#");
     assertThat(finding()).as("the drops of an earlier run").doesNotContain("dropped");
+  }
+
+  @Test
+  void healthNamesAQueueThatWasFullBeforeTheBrokerRestarted() throws Exception {
+    broker.startWithDefaults("persistence true");
+    startSubscribed();
+    await(gateway.close());
+    broker.connect().count("sensors/door/a", 0, 1_200);
+    broker.stop();
+    broker.startWithDefaults("persistence true");
+    startGateway();
+
+    untilFinding("the broker has dropped 1 message:", "before its last start");
+    List<Message<Envelope<Buffer>>> readings = site.collect("readings/oslo");
+    untilCounted(readings, 1_000);
+    assertThat(readings).hasSize(1_000);
   }
 
   @Test

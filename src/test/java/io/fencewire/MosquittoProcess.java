@@ -100,6 +100,12 @@ final class MosquittoProcess {
     return Files.readString(folder.resolve("log"));
   }
 
+  /** Lets it save its snapshot, and exit. */
+  void stop() {
+    processes.forEach(Process::destroy);
+    processes.forEach(process -> process.onExit().join());
+  }
+
   void kill() {
     processes.forEach(process -> process.destroyForcibly().onExit().join());
   }

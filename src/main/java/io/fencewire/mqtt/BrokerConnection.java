@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +36,17 @@ final class BrokerConnection {
   static final int PACKET_MAX = 8 << 20;
 
   private static final int PING_TICKS = 5;
-  private static final int SILENT_TICKS_MAX = 15;
-  private static final int KEEP_ALIVE_SECONDS = 30;
-  private static final int ACK_SECONDS = 30;
   private static final long NO_EXPIRY = 0xffff_ffffL;
+
+  /** Longer than any timeout here, because the client ends a connection by itself if a ping waits longer, even behind a backlog. */
+  private static final int KEEP_ALIVE_SECONDS = 1_200;
 
   /** The client numbers its subscriptions from 1. */
   private static final int FIRST_PUBLISH_ID = 32_768;
 
   private final BrokerAddress address;
   private final MqttClient client;
+  private final int timeoutTicks;
   private final Promise<MqttConnAckMessage> opened = Promise.promise();
   private final Promise<String> closed = Promise.promise();
   private final Map<Integer, Promise<MqttPubAckReasonCode>> publishes = new HashMap<>();
@@ -55,6 +57,7 @@ final class BrokerConnection {
   private int requestTicks;
   private int idlePings;
   private boolean isPaused;
+  private boolean hasTimedOut;
 
   /** Begins to connect. The broker keeps a persistent session, and its queue, for ever. */
   BrokerConnection(
@@ -62,11 +65,15 @@ final class BrokerConnection {
       MqttBridgeOptions options,
       String clientId,
       boolean isPersistent,
+      int timeoutTicks,
       BiConsumer<BrokerConnection, MqttPublishMessage> receiver) {
     address = options.broker();
-    client = MqttClient.create(vertx, clientOptions(options, clientId, isPersistent));
+    this.timeoutTicks = timeoutTicks;
+    client = MqttClient.create(
+        vertx, clientOptions(options, clientId, isPersistent).setAckTimeout(2 * timeoutTicks));
     client.publishHandler(message -> {
       silentTicks = 0;
+      requestTicks = 0; // an answer waits behind the session's backlog
       idlePings = 0;
       if (isOpen()) {
         receiver.accept(this, message);
@@ -85,7 +92,7 @@ final class BrokerConnection {
       }
     });
     client.publishCompletionExpirationHandler(
-        id -> abort("it has not acknowledged a message within " + ACK_SECONDS + " s"));
+        id -> timeOut("it has not acknowledged a message within " + 2 * timeoutTicks + " s"));
     client.disconnectMessageHandler(
         notice -> abort("it has closed the connection with the reason " + notice.code()));
     client.closeHandler(end -> abort("it has closed the connection"));
@@ -105,7 +112,6 @@ final class BrokerConnection {
         .setKeepAliveInterval(KEEP_ALIVE_SECONDS)
         .setAutoKeepAlive(false)
         .setAutoAck(false)
-        .setAckTimeout(ACK_SECONDS)
         .setMaxInflightQueue(InboundQueue.WINDOW)
         .setMaxMessageSize(PACKET_MAX + 1_024) // some brokers don't count a packet's header
         .setAutoServerRedirect(false) // the password would go to a host that nobody has configured
@@ -176,8 +182,8 @@ final class BrokerConnection {
   void tick() {
     silentTicks = isPaused ? 0 : silentTicks + 1;
     requestTicks = request == null || isPaused ? 0 : requestTicks + 1;
-    if (Math.max(silentTicks, requestTicks) > SILENT_TICKS_MAX) {
-      abort("it has not answered for " + SILENT_TICKS_MAX + " s");
+    if (Math.max(silentTicks, requestTicks) > timeoutTicks) {
+      timeOut("it has not answered for " + timeoutTicks + " s");
     } else if (isOpen() && ++ticks % PING_TICKS == 0) {
       ping();
     }
@@ -201,10 +207,13 @@ final class BrokerConnection {
     }
   }
 
-  /** Completes with the granted QoS, or with a reason code from 128 on. One subscribe or unsubscribe may run at a time. */
-  Future<Integer> subscribe(MqttFilter filter, MqttSubscriptionOption option) {
+  /** Completes with the QoS that is granted for the first filter, or with a reason code from 128 on. One subscribe or unsubscribe may run at a time. */
+  Future<Integer> subscribe(MqttSubscriptionOption option, MqttFilter... filters) {
     return request(client.subscribe(
-        List.of(new MqttTopicSubscription(filter.text(), option)), MqttProperties.NO_PROPERTIES));
+        Stream.of(filters)
+            .map(filter -> new MqttTopicSubscription(filter.text(), option))
+            .toList(),
+        MqttProperties.NO_PROPERTIES));
   }
 
   Future<Integer> unsubscribe(MqttFilter filter) {
@@ -260,6 +269,16 @@ final class BrokerConnection {
       properties.add(new MqttProperties.IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, 0));
     }
     return end("the bridge has closed the connection", properties);
+  }
+
+  /** Whether the bridge has ended it because the broker, or the link to it, was too slow. */
+  boolean hasTimedOut() {
+    return hasTimedOut;
+  }
+
+  private void timeOut(String reason) {
+    hasTimedOut |= !closed.future().isComplete();
+    abort(reason);
   }
 
   private void abort(String reason) {

@@ -13,11 +13,18 @@ final class BrokerConnector {
   /** Two clients with one id end each other's connections sooner than this. */
   private static final int STABLE_TICKS = 2 * RETRY_TICKS_MAX;
 
+  private static final int TIMEOUT_TICKS_MIN = 15;
+  private static final int TIMEOUT_TICKS_MAX = 960;
+
   /** The user of the connections. */
   interface Listener {
     void opened(BrokerConnection connection, MqttConnAckMessage answer);
 
     void received(BrokerConnection connection, MqttPublishMessage message);
+
+    default boolean mayConnect() {
+      return true;
+    }
   }
 
   private final BridgeContext bridge;
@@ -29,6 +36,7 @@ final class BrokerConnector {
   private int failures;
   private int shortConnections;
   private int waitTicks;
+  private int timeoutTicks = TIMEOUT_TICKS_MIN;
   private boolean isClosed;
 
   BrokerConnector(BridgeContext bridge, String clientId, boolean isPersistent, Listener listener) {
@@ -50,7 +58,7 @@ final class BrokerConnector {
   void tick() {
     BrokerConnection current = connection;
     if (current == null) {
-      if (!isClosed && --waitTicks <= 0) {
+      if (!isClosed && --waitTicks <= 0 && listener.mayConnect()) {
         connect();
       }
       return;
@@ -65,7 +73,7 @@ final class BrokerConnector {
 
   private void connect() {
     BrokerConnection next = new BrokerConnection(
-        bridge.vertx(), bridge.options(), clientId, isPersistent, listener::received);
+        bridge.vertx(), bridge.options(), clientId, isPersistent, timeoutTicks, listener::received);
     connection = next;
     next.opened().onSuccess(answer -> {
       if (next.isOpen()) {
@@ -78,6 +86,16 @@ final class BrokerConnector {
     next.closed().onSuccess(reason -> closed(next, reason));
   }
 
+  /**
+   * The client shows only whole packets, so one large packet on a slow link looks like silence. Each connection would begin that
+   * packet again, and time out soon. The next one then gets twice the time.
+   */
+  static int nextTimeout(int timeoutTicks, boolean hasTimedOut, int openTicks) {
+    return hasTimedOut && openTicks <= 4 * timeoutTicks
+        ? Math.min(2 * timeoutTicks, TIMEOUT_TICKS_MAX)
+        : TIMEOUT_TICKS_MIN;
+  }
+
   private boolean isFlapping() {
     return shortConnections >= 3;
   }
@@ -86,6 +104,7 @@ final class BrokerConnector {
     connection = null;
     waitTicks = Math.min(++failures, RETRY_TICKS_MAX);
     boolean wasOpen = ended.opened().succeeded();
+    timeoutTicks = nextTimeout(timeoutTicks, wasOpen && ended.hasTimedOut(), ended.ticks());
     shortConnections = wasOpen && ended.ticks() < STABLE_TICKS ? shortConnections + 1 : 0;
     if (!isClosed) {
       problem.set(

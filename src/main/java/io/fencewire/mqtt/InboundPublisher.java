@@ -84,8 +84,10 @@ final class InboundPublisher {
       return;
     }
     Received received = new Received(message, message.timeToLive(), millis.getAsLong());
-    if (!queue.add(
-        new Entry<>(new Delivery<>(route, received), size + OVERHEAD, acknowledgement))) {
+    if (!queue.add(new Entry<>(
+        new Delivery<>(route, received),
+        size + OVERHEAD * (1 + message.headers().entries().size()),
+        acknowledgement))) {
       losses.add(
           LossReporter.Kind.OVERFLOW,
           1,

@@ -85,13 +85,13 @@ final class InboundQueue<M> {
 
   /** Begins a batch: the oldest messages, as far as they have one route. It is empty if none waits, or if a batch runs. */
   List<Delivery<M>> begin() {
+    List<Delivery<M>> batch = new ArrayList<>();
     if (!running.isEmpty()) {
-      return List.of();
+      return batch;
     }
     while (!waiting.isEmpty() && waiting.element().delivery == null) {
       finish(waiting.remove());
     }
-    List<Delivery<M>> batch = new ArrayList<>();
     long batchBytes = 0;
     while (!waiting.isEmpty() && batch.size() < BATCH_COUNT_MAX && batchBytes < BATCH_BYTES_MAX) {
       Delivery<M> next = waiting.element().delivery;

@@ -49,6 +49,7 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
   private final BridgeContext bridge;
   private final MqttFilter filter;
   private final @Nullable MqttRoute route;
+  private final BooleanSupplier mayConnect;
   private final BooleanSupplier mayRequest;
   private final String clientId;
   private final BrokerConnector connector;
@@ -62,10 +63,12 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
       BridgeContext bridge,
       MqttFilter filter,
       @Nullable MqttRoute route,
+      BooleanSupplier mayConnect,
       BooleanSupplier mayRequest) {
     this.bridge = bridge;
     this.filter = filter;
     this.route = route;
+    this.mayConnect = mayConnect;
     this.mayRequest = mayRequest;
     // A replaced gateway finds the session again. A broker may refuse an id with a wildcard.
     this.clientId = bridge.options().clientId() + "-"
@@ -83,18 +86,26 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     this.refusal = new ProblemReporter(bridge.millis(), "the broker grants " + filter);
   }
 
-  static InboundSession ofRoute(BridgeContext bridge, MqttRoute route) {
-    return new InboundSession(bridge, route.filter(), route, () -> true);
+  static InboundSession ofRoute(BridgeContext bridge, MqttRoute route, BooleanSupplier mayConnect) {
+    return new InboundSession(bridge, route.filter(), route, mayConnect, () -> true);
   }
 
   /** It stays subscribed until its successors are, so that no message finds no subscription. */
   static InboundSession ofFormerRoute(
-      BridgeContext bridge, MqttFilter filter, BooleanSupplier hasSuccessors) {
-    return new InboundSession(bridge, filter, null, hasSuccessors);
+      BridgeContext bridge,
+      MqttFilter filter,
+      BooleanSupplier mayConnect,
+      BooleanSupplier hasSuccessors) {
+    return new InboundSession(bridge, filter, null, mayConnect, hasSuccessors);
   }
 
   boolean isSubscribed() {
     return state == State.CONFIRMED;
+  }
+
+  @Override
+  public boolean mayConnect() {
+    return mayConnect.getAsBoolean();
   }
 
   @Override
@@ -118,7 +129,9 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     }
     state = State.REQUESTED;
     // If it fails, the connection has ended, and the next one repeats it.
-    (route == null ? connection.unsubscribe(filter) : connection.subscribe(filter, OPTION))
+    (route == null
+            ? connection.unsubscribe(filter)
+            : connection.subscribe(OPTION, filter, DropMonitor.PROBE))
         .onSuccess(this::answered);
   }
 
@@ -155,7 +168,9 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
       return; // the next start gets it
     }
     MqttRoute target = route != null ? route : successorFor(message.topicName());
-    if (target == null) {
+    if (DropMonitor.PROBE.text().equals(message.topicName())) {
+      publisher.skip(acknowledgement);
+    } else if (target == null) {
       discarded++;
       publisher.skip(acknowledgement);
     } else {

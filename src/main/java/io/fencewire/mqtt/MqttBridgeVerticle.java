@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +25,7 @@ final class MqttBridgeVerticle extends VerticleBase {
   private final PeerNetwork network;
   private final MqttBridgeOptions options;
   private final Path stateFile;
-  private final LongSupplier millis = () -> System.nanoTime() / 1_000_000;
-  private final LossReporter losses = new LossReporter(millis);
+  private final LossReporter losses = new LossReporter(MqttBridgeVerticle::millis);
   private final List<BridgePart> parts = new ArrayList<>();
   private final List<InboundSession> routeSessions = new ArrayList<>();
   private final Promise<Void> stopped = Promise.promise();
@@ -46,7 +44,7 @@ final class MqttBridgeVerticle extends VerticleBase {
       throw new IllegalStateException("another MQTT bridge of this node has the client id '"
           + options.clientId() + "'; give each its own");
     }
-    return BridgeStateFile.open(vertx, stateFile, losses, millis)
+    return BridgeStateFile.open(vertx, stateFile, losses, MqttBridgeVerticle::millis)
         .map(state -> {
           createParts(state);
           network.addHealthCheck(MqttBridge.HEALTH_CAUSE, this::finding);
@@ -55,6 +53,10 @@ final class MqttBridgeVerticle extends VerticleBase {
           return null;
         })
         .onFailure(problem -> runningBridges().remove(stateFile.toString()));
+  }
+
+  private static long millis() {
+    return System.nanoTime() / 1_000_000;
   }
 
   private LocalMap<String, Boolean> runningBridges() {
@@ -70,16 +72,23 @@ final class MqttBridgeVerticle extends VerticleBase {
   }
 
   private void createParts(BridgeStateFile state) {
-    BridgeContext shared = new BridgeContext(network, options, millis, losses, state);
-    options.inbound().forEach(route -> routeSessions.add(InboundSession.ofRoute(shared, route)));
+    BridgeContext shared =
+        new BridgeContext(network, options, MqttBridgeVerticle::millis, losses, state);
+    OutboundSession sender = new OutboundSession(shared);
+    options
+        .inbound()
+        .forEach(
+            route -> routeSessions.add(InboundSession.ofRoute(shared, route, sender::hasProbed)));
     parts.addAll(routeSessions);
     for (MqttFilter filter : state.sessions()) {
       if (options.inbound().stream().noneMatch(route -> route.filter().equals(filter))) {
         parts.add(InboundSession.ofFormerRoute(
-            shared, filter, () -> routeSessions.stream().allMatch(InboundSession::isSubscribed)));
+            shared,
+            filter,
+            sender::hasProbed,
+            () -> routeSessions.stream().allMatch(InboundSession::isSubscribed)));
       }
     }
-    OutboundSession sender = new OutboundSession(shared);
     options.outbound().forEach(route -> parts.add(new OutboundReader(shared, route, sender)));
     parts.add(sender);
     parts.add(state);

@@ -32,6 +32,9 @@ final class MqttMessageMapper {
   private static final Pattern HEADER_NAME = Pattern.compile("(?i)(?!fw-|mqtt-)[ -~]+");
   private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
 
+  /** One more than a message may have. The publish then refuses it, and thousands of properties take no memory meanwhile. */
+  private static final int PROPERTIES_MAX = 65;
+
   private MqttMessageMapper() {}
 
   /** Converts a received message. The limits on headers are checked when it is published. */
@@ -60,7 +63,8 @@ final class MqttMessageMapper {
     if (properties.getProperty(MqttProperties.CORRELATION_DATA) instanceof BinaryProperty data) {
       envelope.addHeader(CORRELATION_DATA, Base64.getEncoder().encodeToString(data.value()));
     }
-    for (MqttProperty<?> property : properties.getProperties(MqttProperties.USER_PROPERTY)) {
+    var pairs = properties.getProperties(MqttProperties.USER_PROPERTY);
+    for (MqttProperty<?> property : pairs.subList(0, Math.min(pairs.size(), PROPERTIES_MAX))) {
       if (property instanceof UserProperty user) {
         String name = user.value().key;
         envelope

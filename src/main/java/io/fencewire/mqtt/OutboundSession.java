@@ -4,8 +4,6 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.Message;
 import io.fencewire.api.MessageRejectedException;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttQoS;
-import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,13 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection on which the bridge publishes to the broker. It needs no persistent session, because the readers repeat what is
- * not acknowledged. It also brings Mosquitto's count of dropped messages.
+ * not acknowledged. The {@link DropMonitor} uses it too.
  */
 final class OutboundSession implements BridgePart, BrokerConnector.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(MqttBridge.class);
-
-  private static final MqttFilter DROPS = new MqttFilter("$SYS/broker/publish/messages/dropped");
-  private static final int DROPS_WARNING_TICKS = 60;
 
   /** A broker may close the connection for a message that it dislikes. After so many such ends, the message is a dead letter. */
   private static final int CLOSES_MAX = 4;
@@ -52,6 +47,7 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
 
   private final BridgeContext bridge;
   private final BrokerConnector connector;
+  private final DropMonitor drops;
   // A reader has one call for each author, so no order is needed here.
   private final ArrayDeque<Send> waiting = new ArrayDeque<>();
   private int window;
@@ -59,12 +55,17 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
   private boolean isSendingAlone;
   private boolean isSending;
   private boolean mayRetain;
-  private boolean hasDropCount;
   private @Nullable Promise<Void> drained;
 
   OutboundSession(BridgeContext bridge) {
     this.bridge = bridge;
     this.connector = new BrokerConnector(bridge, bridge.options().clientId(), false, this);
+    this.drops = new DropMonitor(bridge);
+  }
+
+  /** Whether the inbound sessions may connect. That empties their queues, so the probe must come first. */
+  boolean hasProbed() {
+    return connector.connection() != null && !drops.isProbing();
   }
 
   /** Completes when the broker has acknowledged a message, or when that has expired. It waits for a connection as long as it takes. */
@@ -79,27 +80,12 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
   public void opened(BrokerConnection connection, MqttConnAckMessage answer) {
     window = Math.min(WINDOW, Objects.requireNonNullElse(answer.receiveMaximum(), WINDOW));
     mayRetain = !Boolean.FALSE.equals(answer.retainAvailable());
-    // If no count comes, for whatever reason, a tick warns of that.
-    var unused =
-        connection.subscribe(DROPS, MqttSubscriptionOption.onlyFromQos(MqttQoS.AT_MOST_ONCE));
-    sendWaiting();
+    drops.opened(connection).onComplete(probed -> sendWaiting());
   }
 
   @Override
   public void received(BrokerConnection connection, MqttPublishMessage message) {
-    String count = message.payload().toString().strip();
-    if (count.matches("\\d{1,18}")) {
-      hasDropCount = true;
-      long added = bridge.state().updateDrops(Long.parseLong(count), message.isRetain());
-      if (added > 0) {
-        bridge
-            .losses()
-            .add(
-                LossReporter.Kind.BROKER_DROP,
-                added,
-                "the queue of one of its clients was full. Raise its max_queued_messages or max_queued_bytes");
-      }
-    }
+    drops.received(message);
   }
 
   private void sendWaiting() {
@@ -110,6 +96,7 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
     BrokerConnection connection = connector.connection();
     while (connection != null
         && connection.isOpen()
+        && !drops.isProbing()
         && drained == null
         && !waiting.isEmpty()
         && hasRoomFor(waiting.element())) {
@@ -149,7 +136,7 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
     isSendingAlone = send.closes > 0;
     connection.publish(send.topic, envelope.value(), isRetained, properties).onComplete(answer -> {
       inFlight--;
-      answered(send, answer);
+      answered(send, answer, connection.hasTimedOut());
       if (drained != null && inFlight == 0) {
         drained.tryComplete();
       }
@@ -157,7 +144,7 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
     });
   }
 
-  private void answered(Send send, AsyncResult<MqttPubAckReasonCode> answer) {
+  private void answered(Send send, AsyncResult<MqttPubAckReasonCode> answer, boolean hasTimedOut) {
     if (answer.succeeded()) {
       switch (answer.result()) {
         case SUCCESS, NO_MATCHING_SUBSCRIBERS -> send.result.complete();
@@ -174,7 +161,7 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
       } else {
         send.result.fail(unsent);
       }
-    } else if (++send.closes >= CLOSES_MAX) {
+    } else if (!hasTimedOut && ++send.closes >= CLOSES_MAX) {
       refused(send, "it has closed the connection at each of " + CLOSES_MAX + " attempts");
     } else {
       waiting.addFirst(send);
@@ -192,10 +179,8 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
   public void tick() {
     connector.tick();
     BrokerConnection connection = connector.connection();
-    if (connection != null && connection.ticks() == DROPS_WARNING_TICKS && !hasDropCount) {
-      LOG.warn(
-          "MQTT bridge: the broker sends nothing on {}, so the node's health can't show its drops. For Mosquitto, allow that topic in the access list",
-          DROPS);
+    if (connection != null) {
+      drops.tick(connection);
     }
   }
 

@@ -16,7 +16,7 @@ final class MqttKeys {
   private static final OptionType<String> TOPIC =
       OptionType.text("a topic such as readings/{name}", "(?s).+");
 
-  private record Route(String filter, String topic) {}
+  record Route(String filter, String topic) {}
 
   static final OptionKey<String> BROKER = new OptionKey<>(
       "mqtt.broker",

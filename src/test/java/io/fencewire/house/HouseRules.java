@@ -312,8 +312,8 @@ final class HouseRules {
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
       room(
           CONNECTOR,
-          "BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector InboundPublisher InboundSession LossReporter"
-              + " MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
+          "BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
+              + " LossReporter MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
       room("service.presence", "PeerIssuerClient PeerRecorder"),
       room(
           "service.devices",

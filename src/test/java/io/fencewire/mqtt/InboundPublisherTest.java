@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 class InboundPublisherTest {
   private static final MqttRoute ROUTE = new MqttRoute(new MqttFilter("sensors/#"), "readings");
   private static final MessageId ID = new MessageId(new LogId(PeerId.of(new byte[32]), 1), 1);
-  private static final Exception FULL = new IllegalStateException("the outbox is full");
 
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
@@ -41,7 +40,7 @@ class InboundPublisherTest {
               .handle(
                   i < stored
                       ? Future.succeededFuture(ID)
-                      : Future.failedFuture(i == stored ? refusal : FULL)));
+                      : Future.failedFuture(i == stored ? refusal : full())));
     }
   }
 
@@ -76,12 +75,16 @@ class InboundPublisherTest {
     }
   }
 
+  private static Exception full() {
+    return new IllegalStateException("the outbox is full");
+  }
+
   @Test
   void aFullOutboxWithholdsAcknowledgementsAndKeepsTheOrder() {
     receive("a", "b", "c");
     receive("d");
     assertThat(calls).hasSize(1);
-    calls.remove().end(1, FULL);
+    calls.remove().end(1, full());
     receive("e");
     assertThat(acknowledged).containsExactly("a");
     assertThat(calls).as("nothing until the next tick").isEmpty();
@@ -92,7 +95,7 @@ class InboundPublisherTest {
 
     publisher.tick();
     assertThat(calls.element().keys()).containsExactly("b", "c", "d", "e");
-    calls.remove().end(4, FULL);
+    calls.remove().end(4, full());
     assertThat(acknowledged).containsExactly("a", "b", "c", "d", "e");
     assertThat(publisher.problems()).isEmpty();
     assertThat(losses.count()).isZero();
@@ -102,9 +105,9 @@ class InboundPublisherTest {
   void whatNoNodeTakesIsCountedAndAcknowledgedInItsTurn() {
     receive("a", "huge", "wrong", "b");
     assertThat(acknowledged).isEmpty();
-    calls.remove().end(1, FULL);
+    calls.remove().end(1, full());
     calls.remove().end(0, new IllegalArgumentException("it has too many headers"));
-    calls.remove().end(1, FULL);
+    calls.remove().end(1, full());
 
     assertThat(acknowledged).containsExactly("a", "huge", "wrong", "b");
     assertThat(losses.count()).isEqualTo(2);
@@ -122,7 +125,7 @@ class InboundPublisherTest {
     assertThat(publisher.needsPause()).isTrue();
     assertThat(losses.count()).isZero();
 
-    calls.remove().end(0, FULL);
+    calls.remove().end(0, full());
     assertThat(publisher.needsPause()).isFalse();
     receiveWithQos0(7);
     receive("kept");
@@ -133,7 +136,7 @@ class InboundPublisherTest {
   @Test
   void largeMessagesPauseReadingAlsoInAStall() {
     receive("a");
-    calls.remove().end(0, FULL);
+    calls.remove().end(0, full());
     while (!publisher.needsPause() && publisher.size() < InboundQueue.WINDOW) {
       publisher.add(ROUTE, Envelope.of(Buffer.buffer()), 128 * 1024, () -> {});
     }
@@ -144,14 +147,14 @@ class InboundPublisherTest {
   void aNewConnectionKeepsOnlyWhatTheBrokerWillNotRepeat() {
     receive("repeated");
     receiveWithQos0(1);
-    calls.remove().end(0, FULL);
+    calls.remove().end(0, full());
     publisher.reconnect(true);
     receive("only-copy");
     publisher.reconnect(false);
 
     publisher.tick();
     assertThat(calls.element().keys()).containsExactly("q", "only-copy");
-    calls.remove().end(2, FULL);
+    calls.remove().end(2, full());
     assertThat(acknowledged).isEmpty();
   }
 
@@ -161,7 +164,7 @@ class InboundPublisherTest {
         ROUTE, Envelope.of(Buffer.buffer()).setTimeToLive(Duration.ofSeconds(30)), 10, null);
     runTasks();
     for (int seconds : List.of(20, 10)) {
-      calls.remove().end(0, FULL);
+      calls.remove().end(0, full());
       now += 10_000;
       publisher.tick();
       assertThat(calls.element().messages.get(0).timeToLive()).hasSeconds(seconds);
