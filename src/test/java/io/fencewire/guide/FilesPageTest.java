@@ -4,6 +4,8 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.storm.Patience.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.FleetFixture;
+import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileReference;
@@ -12,8 +14,11 @@ import io.fencewire.api.FileTopic;
 import io.fencewire.api.FileTransfer;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
+import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishedFile;
+import io.fencewire.api.RoleOptions;
+import io.fencewire.api.TopicPattern;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -68,6 +73,35 @@ class FilesPageTest {
             message -> photos
                 .fetch(message.body(), directory.resolve(message.body().hash() + ".jpg"))
                 .future());
+  }
+
+  private static void readAll(PeerNetwork network, Path directory) {
+    network
+        .topics(TopicPattern.of("photos/*"), FileReference.codec())
+        .read(
+            "archive",
+            message -> network
+                .files(message.topic())
+                .fetch(message.body(), directory.resolve(message.body().hash() + ".jpg"))
+                .future());
+  }
+
+  @Test
+  void aPatternCoversTheFileTopicsOfAllDevices(@TempDir Path folder) throws IOException {
+    try (FleetFixture fleet = new FleetFixture(folder)) {
+      NetworkOwner owner = fleet.owner.with(new OwnerOptions());
+      await(owner.setRole(new RoleOptions("camera").addPublish("photos/{name}")));
+      await(owner.setRole(new RoleOptions("archive").addRead("photos/*")));
+      FileTopic photos = fleet.join("door-7", "camera").network().files("photos/door-7");
+      Path photo = Files.writeString(folder.resolve("door.jpg"), "a parcel");
+      Path target =
+          folder.resolve(await(photos.publish(photo).future()).reference().hash() + ".jpg");
+
+      readAll(fleet.join("archive-1", "archive").network(), folder);
+
+      fleet.until("the photo arrives", () -> Files.exists(target));
+      assertThat(target).hasContent("a parcel");
+    }
   }
 
   private Future<Void> fetch(FileTopic photos, FileReference reference, Path target) {

@@ -142,7 +142,8 @@ public final class FleetSession {
                       + ") has never reported a version, as nodes of 0.5.0 don't"));
           page.next().ifPresent(query::setAfter);
           if (page.next().isEmpty() && !page.isComplete()) {
-            outdated.add("a hub shares no device list, so it is down or runs 0.5.0");
+            outdated.add(
+                "a hub shares no device list, so it is down, runs 0.5.0, or has just started");
           }
           if (page.next().isEmpty() && page.count(DeviceState.NEVER_SEEN) > 0) {
             warn("no hub has recorded a node of " + page.count(DeviceState.NEVER_SEEN)
