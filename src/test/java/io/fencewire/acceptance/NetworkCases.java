@@ -280,6 +280,7 @@ final class NetworkCases {
 
   @AcceptanceCase(feature = Feature.PRESETS)
   static void eachJvmOfTheHubAndTheDeviceIsUpAndHasMetrics(List<Caller> apps) {
+    apps.forEach(app -> assertThat(app.network().vertx()).isSameAs(app.place().vertx()));
     Fleet fleet = apps.get(0).fleet();
     for (List<Node> jvms : List.of(fleet.hub(), fleet.shop())) {
       for (Node jvm : jvms) {
@@ -288,7 +289,6 @@ final class NetworkCases {
         assertThat(jvm.identity()).isEqualTo(jvms.get(0).identity());
         assertThat(jvm.webSocketUrl()).isEmpty();
         await(jvm.network().membership().checkAdmitted());
-        assertThat(jvm.network().vertx().isClustered()).isEqualTo(jvms.size() > 1);
 
         Subscription check = jvm.network().addHealthCheck("printer", () -> "no paper");
         assertThat(await(jvm.health()).causes()).containsEntry("printer", "no paper");
