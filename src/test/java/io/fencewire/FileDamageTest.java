@@ -86,6 +86,8 @@ class FileDamageTest {
         Set.of("fwfinish", "fwmarker", "fwinv", "fwenrol", "fwowner", "fwroot", "fwln", "fwfile"));
     // The admin port owns these, not a node: its tests of tokens damage and check them.
     known.addAll(Set.of("fwtokens", "fwshared"));
+    // The MQTT bridge owns this, and has only the public API: BridgeStateFileTest damages it.
+    known.add("fwbridge");
     Stream.of(FileKind.values()).forEach(kind -> known.add(kind.magic()));
     try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
       for (Path source : sources.filter(Files::isRegularFile).toList()) {
