@@ -456,7 +456,11 @@ final class CopyPolicy {
 
   /** Whether it helps if a node downloads a log's files. For an outbox only hubs and gateways do; any other may be a device on a metered link. */
   boolean mayUseContentAt(PeerId peer, OwnLogCopies log) {
-    return !log.isInOutbox() || routeTo(peer, log) != Route.OTHER;
+    return mayUseContent(routeTo(peer, log), log.protection);
+  }
+
+  static boolean mayUseContent(Route route, Protection protection) {
+    return protection != Protection.OUTBOX || route != Route.OTHER;
   }
 
   /** The nodes whose copies an outbox waits for: those of the role, or else the hubs that it reaches now. */

@@ -200,4 +200,19 @@ class CopyPolicyTest {
     assertThat(CopyPolicy.uncopied(saved).all()).isEqualTo(Map.of(6L, 6L));
     assertThat(saved.handled.all()).isEqualTo(Map.of(1L, 2L));
   }
+
+  @Test
+  void anOutboxAsksOnlyHubsAndGatewaysForAFilesContent() {
+    for (Route route : Route.values()) {
+      assertThat(CopyPolicy.mayUseContent(route, Protection.OUTBOX))
+          .as("%s", route)
+          .isEqualTo(route != Route.OTHER);
+      assertThat(CopyPolicy.mayUseContent(route, Protection.RULE))
+          .as("%s", route)
+          .isTrue();
+      assertThat(CopyPolicy.mayUseContent(route, Protection.NONE))
+          .as("%s", route)
+          .isTrue();
+    }
+  }
 }
