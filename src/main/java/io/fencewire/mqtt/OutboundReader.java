@@ -58,7 +58,7 @@ final class OutboundReader implements BridgePart {
     return bridge.topicOf(route).read("mqtt-" + bridge.options().clientId(), options, this::send);
   }
 
-  /** A reader does not say when it works again. So it is started anew, and that start fails while the problem lasts. */
+  /** Restarts the reader, because it does not report its recovery. The restart fails while the problem lasts. */
   private void stopped(Throwable cause) {
     problem.set("the route of '" + route.topic() + "' can't read", cause);
     if (!hasStopped) {
