@@ -93,7 +93,13 @@ class TwoCopyOutboxTest {
         .hasSizeLessThan(5);
     runUntil(downAt, 19);
     assertThat(first.storedIds(ORDERS)).isNotEmpty().containsAll(orders);
-    assertThat(net.publish(device, new PublishOptions().setCopies(0)).cause())
+    // Orders differ in size, so a small one may fit where the last one was refused.
+    Buffer largerThanAnyOrder = Buffer.buffer(new byte[2_000]);
+    assertThat(net.call(
+                device,
+                peers ->
+                    peers.publish(ORDERS, largerThanAnyOrder, new PublishOptions().setCopies(0)))
+            .cause())
         .isInstanceOf(RetentionFullException.class);
     assertThat(redundancy()).isEmpty();
 
