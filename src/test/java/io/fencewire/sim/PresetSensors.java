@@ -7,6 +7,7 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.NotStoredException;
 import io.fencewire.mqtt.InboundFixture;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.Future;
@@ -53,6 +54,9 @@ final class PresetSensors {
     this.topic = PresetTopic.LOGS.of(device.member);
     layout.configureAll();
     hub.configuration.set("storage.maxBytes", "64MiB");
+    // The outbox may release a message before the bridge acknowledges it, so a later look at the
+    // disk could miss it.
+    device.disk.folder.onStored(batch -> addSerials(batch, stored));
   }
 
   void run() {
@@ -111,7 +115,7 @@ final class PresetSensors {
   }
 
   private boolean isDone() {
-    scan(hub, atHub);
+    hub.disk.folder.records().forEach(record -> addSerials(record.batch(), atHub));
     return acknowledged == produced && atHub.nextClearBit(0) >= produced;
   }
 
@@ -151,14 +155,11 @@ final class PresetSensors {
     }
   }
 
-  /** PR33: the bridge acknowledges in order, and only what its disk has. */
+  /** PR33: the bridge acknowledges in order, and only what it has fsynced. */
   private void acknowledge(int sender, int serial) {
     if (!stored.get(serial)) {
-      scan(device, stored);
-    }
-    if (!stored.get(serial)) {
       world.fail(
-          "PR33", "the bridge acknowledges message " + serial + ", which is not on its disk");
+          "PR33", "the bridge acknowledges message " + serial + ", which its disk has never had");
     }
     if (sender == connection) {
       if (serial != acknowledged++) {
@@ -168,12 +169,12 @@ final class PresetSensors {
     }
   }
 
-  private void scan(PresetHost host, BitSet found) {
-    host.disk.folder.records().stream()
-        .filter(record -> record.batch().topic().equals(topic))
-        .flatMap(record -> record.batch().messages().stream())
-        .map(Bytes::unwrap)
-        .forEach(body -> found.set(ByteBuffer.wrap(EnvelopeFormat.strip(body)).getInt()));
+  private void addSerials(Batch batch, BitSet found) {
+    if (batch.topic().equals(topic)) {
+      batch.messages().stream()
+          .map(Bytes::unwrap)
+          .forEach(body -> found.set(ByteBuffer.wrap(EnvelopeFormat.strip(body)).getInt()));
+    }
   }
 
   /** PR34: no message is published for the first time before an earlier one. */

@@ -32,13 +32,13 @@ public final class SimFolder {
   private static final int RECORD = 21;
 
   private final LongSupplier clock;
-  private final Consumer<Batch> onStored;
   private final Consumer<Batch> onDeleted;
   private final Map<String, List<BatchRecord>> segments = new TreeMap<>();
   private final Map<String, Integer> parsedBytes = new HashMap<>();
   private ForgetfulDisk disk = new ForgetfulDisk();
   private ForgetfulDisk backup = new ForgetfulDisk();
   private @Nullable Runnable beforeFsync;
+  private Consumer<Batch> onStored;
   private Consumer<String> nameListener = name -> {};
 
   /** An intact record, and since when it is durable. */
@@ -75,6 +75,11 @@ public final class SimFolder {
   /** Sets who is told the name of each file that the node renames, replaces or deletes. */
   public void onNameChange(Consumer<String> listener) {
     nameListener = listener;
+  }
+
+  /** Adds a listener for each batch that becomes durable. */
+  public void onStored(Consumer<Batch> listener) {
+    onStored = onStored.andThen(listener);
   }
 
   /** Sets what happens between the next write to a segment and its fsync. */
