@@ -46,6 +46,7 @@ final class BrokerConnection {
 
   private final BrokerAddress address;
   private final MqttClient client;
+  private final AcknowledgementQueue acknowledgements;
   private final int timeoutTicks;
   private final Promise<MqttConnAckMessage> opened = Promise.promise();
   private final Promise<String> closed = Promise.promise();
@@ -69,12 +70,14 @@ final class BrokerConnection {
       BiConsumer<BrokerConnection, MqttPublishMessage> receiver) {
     address = options.broker();
     this.timeoutTicks = timeoutTicks;
+    acknowledgements = new AcknowledgementQueue(vertx, this::sendAcknowledgement);
     client = MqttClient.create(
         vertx, clientOptions(options, clientId, isPersistent).setAckTimeout(2 * timeoutTicks));
     client.publishHandler(message -> {
       silentTicks = 0;
       requestTicks = 0; // an answer waits behind the session's backlog
       idlePings = 0;
+      acknowledgements.flush();
       if (isOpen()) {
         receiver.accept(this, message);
       }
@@ -256,6 +259,12 @@ final class BrokerConnection {
   /** Acknowledges a message of this connection. After its end, the broker sends that message again. */
   void acknowledge(int packetId) {
     if (isOpen()) {
+      acknowledgements.add(packetId);
+    }
+  }
+
+  private void sendAcknowledgement(int packetId) {
+    if (isOpen()) {
       client
           .publishAcknowledge(packetId, MqttPubAckReasonCode.SUCCESS, MqttProperties.NO_PROPERTIES)
           .onFailure(problem -> abort(describe(problem)));
@@ -264,6 +273,7 @@ final class BrokerConnection {
 
   /** Disconnects. With {@code endsSession}, the broker deletes the session and its queue. */
   Future<Void> close(boolean endsSession) {
+    acknowledgements.flush();
     MqttProperties properties = new MqttProperties();
     if (endsSession) {
       properties.add(new MqttProperties.IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, 0));
@@ -289,6 +299,7 @@ final class BrokerConnection {
     if (!closed.tryComplete(reason)) {
       return Future.succeededFuture();
     }
+    acknowledgements.flush(); // this sends none, because the connection is closed
     List<Promise<?>> open = new ArrayList<>(publishes.values());
     publishes.clear();
     if (request != null) {

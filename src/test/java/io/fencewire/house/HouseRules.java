@@ -312,7 +312,7 @@ final class HouseRules {
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
       room(
           CONNECTOR,
-          "BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
+          "AcknowledgementQueue BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
               + " LossReporter MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
       room("service.presence", "PeerIssuerClient PeerRecorder"),
       room(
