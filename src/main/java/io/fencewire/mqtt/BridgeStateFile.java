@@ -107,10 +107,14 @@ final class BridgeStateFile implements BridgePart {
    * Takes the broker's count of drops, which begins at 0 with each of its starts.
    *
    * @param isOld whether the broker had this count before the bridge subscribed to it
+   * @param isFirst whether it is the first count on its connection
    * @return how many drops are new. Those from before the bridge's first start are not
    */
-  long updateDrops(long count, boolean isOld) {
-    long added = isNew && isOld ? 0 : count >= drops ? count - drops : count;
+  long updateDrops(long count, boolean isOld, boolean isFirst) {
+    // A broker that had no count to show sends one when it changes. It can change to the saved one
+    // only after a restart.
+    boolean hasRestarted = count < drops || (count == drops && isFirst && !isOld);
+    long added = isNew && isOld ? 0 : hasRestarted ? count : count - drops;
     boolean isChanged = count != drops;
     isNew = false;
     drops = count;

@@ -26,6 +26,7 @@ final class DropMonitor {
 
   private final BridgeContext bridge;
   private boolean hasCount;
+  private boolean awaitsFirstCount;
   private boolean isProbing;
   private boolean skipsProbe;
 
@@ -35,6 +36,7 @@ final class DropMonitor {
 
   /** Completes when the probe has ended. */
   Future<?> opened(BrokerConnection connection) {
+    awaitsFirstCount = true;
     // If no count comes, for whatever reason, a tick says so.
     var unused =
         connection.subscribe(MqttSubscriptionOption.onlyFromQos(MqttQoS.AT_MOST_ONCE), DROPS);
@@ -64,8 +66,10 @@ final class DropMonitor {
   void received(MqttPublishMessage message) {
     String count = message.payload().toString().strip();
     if (count.matches("\\d{1,18}")) {
+      long added =
+          bridge.state().updateDrops(Long.parseLong(count), message.isRetain(), awaitsFirstCount);
+      awaitsFirstCount = false;
       hasCount = true;
-      long added = bridge.state().updateDrops(Long.parseLong(count), message.isRetain());
       if (added > 0) {
         bridge
             .losses()

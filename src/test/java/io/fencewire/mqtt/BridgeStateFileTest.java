@@ -46,16 +46,34 @@ class BridgeStateFileTest {
   void eachDropOfTheBrokerIsNewOnce() {
     run(state -> {
       state.addSession(SENSORS);
-      assertThat(state.updateDrops(40, true)).as("from before the first start").isZero();
-      assertThat(state.updateDrops(45, false)).isEqualTo(5);
+      assertThat(state.updateDrops(40, true, true))
+          .as("from before the first start")
+          .isZero();
+      assertThat(state.updateDrops(45, false, false)).isEqualTo(5);
     });
     assertThat(file()).hasContent("{\"fwbridge\":1,\"sessions\":[\"sensors/#\"],\"drops\":45}");
     run(state -> {
       assertThat(state.sessions()).containsExactly(SENSORS);
-      assertThat(state.updateDrops(47, true)).as("while the bridge was down").isEqualTo(2);
-      assertThat(state.updateDrops(3, true)).as("after a restart of the broker").isEqualTo(3);
+      assertThat(state.updateDrops(47, true, true))
+          .as("while the bridge was down")
+          .isEqualTo(2);
+      assertThat(state.updateDrops(3, true, true))
+          .as("after a restart of the broker")
+          .isEqualTo(3);
     });
     assertThat(losses.recent()).isEmpty();
+  }
+
+  @Test
+  void aRestartedBrokerThatDropsAsManyAsBeforeIsNoticed() {
+    run(state -> {
+      assertThat(state.updateDrops(1, false, true)).isEqualTo(1);
+      assertThat(state.updateDrops(1, false, false)).as("a repetition").isZero();
+      assertThat(state.updateDrops(1, true, true))
+          .as("the same broker, on a new connection")
+          .isZero();
+      assertThat(state.updateDrops(1, false, true)).isEqualTo(1);
+    });
   }
 
   @ParameterizedTest
