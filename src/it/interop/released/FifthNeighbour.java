@@ -19,12 +19,15 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link FourthNeighbour} with standby hubs and files, compiled against the fifth release. */
@@ -38,6 +41,7 @@ public final class FifthNeighbour extends FourthNeighbour {
   private final Vertx vertx;
   private final FileTopic logs = network.files("logs");
   private final NavigableSet<Integer> booked = new ConcurrentSkipListSet<>();
+  private final BlockingQueue<Integer> deliveries = new LinkedBlockingQueue<>();
   private PeerNetwork.@Nullable Subscription instance;
 
   private FifthNeighbour(Vertx vertx, PeerNetwork network) {
@@ -71,6 +75,7 @@ public final class FifthNeighbour extends FourthNeighbour {
       case "code" -> createCode(order[1]);
       case "join" -> join(Integer.parseInt(order[1]));
       case "booked" -> describeBookings();
+      case "deliveries" -> takeDeliveries();
       case "leave" -> leave();
       case "replicating" -> isReplicating();
       case "copies" -> flush(Integer.parseInt(order[1]));
@@ -133,6 +138,7 @@ public final class FifthNeighbour extends FourthNeighbour {
     ConsumerOptions options = new ConsumerOptions().setHubRole("hub").setConcurrency(4);
     instance = await(orders.consume("billing", options, order -> {
       booked.add(number(order));
+      deliveries.add(number(order));
       return number(order) == failing ? Future.failedFuture("no paper") : Future.succeededFuture();
     }));
     return "ok";
@@ -143,6 +149,13 @@ public final class FifthNeighbour extends FourthNeighbour {
     return booked.isEmpty()
         ? "none"
         : booked.size() + " from " + booked.first() + " to " + booked.last();
+  }
+
+  /** The orders that have come since the last call. */
+  private List<Integer> takeDeliveries() {
+    List<Integer> taken = new ArrayList<>();
+    deliveries.drainTo(taken);
+    return taken;
   }
 
   private String leave() throws Exception {

@@ -82,6 +82,7 @@ public final class Network {
     try {
       switch (args[8]) {
         case "fifth" -> network.besideFifth(fifth, built);
+        case "upgrade" -> network.upgradeFifth(fifth, built);
         case "fourth" -> network.besideFourth(fourth, built);
         case "third" -> {
           network.besideThird(third, built);
@@ -89,6 +90,7 @@ public final class Network {
         }
         default -> {
           network.besideFifth(fifth, built);
+          network.upgradeFifth(fifth, built);
           network.besideFourth(fourth, built);
           network.besideThird(third, built);
           network.besideAll(first, second, third, built);
@@ -169,6 +171,12 @@ public final class Network {
       relay(fifth, built, built);
     });
     exclusive.add(new EnrolmentUpgrade(this, folder, released, current)::run);
+  }
+
+  private void upgradeFifth(Version fifth, Version built) {
+    String application = "released.FifthNeighbour";
+    exclusive.add(new FleetUpgrade(
+        this, folder, fifth.running(application), built.running(application))::run);
   }
 
   private void besideFourth(Version fourth, Version built) {

@@ -40,7 +40,7 @@ public class ThirdNeighbour extends SecondNeighbour {
   private static String administer(NetworkOwner owner, String command, String argument)
       throws Exception {
     return switch (command) {
-      case "bootstrap" -> outcome(owner.setBootstrap(argument));
+      case "bootstrap" -> outcome(owner.setBootstrap(argument.split(",")));
       case "allow" ->
         outcome(owner.setRole(
             new RoleRights("till", List.of(argument.split(",")), List.of("*"), List.of("*"))));
