@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The machines of the schedule {@code presets} for a direct test: two hubs with the group {@code billing}, an office and an instance. */
 final class PresetScenario implements AutoCloseable {
 
-  final World world = new World(new SeededChoices(1), Trace.silent());
+  final World world;
   final PresetFleet fleet;
   final PresetLayout layout;
   final List<PresetHost> hubs = new ArrayList<>();
@@ -32,6 +32,11 @@ final class PresetScenario implements AutoCloseable {
   }
 
   PresetScenario(boolean isPrivate, int addresses) {
+    this(isPrivate, addresses, 1);
+  }
+
+  PresetScenario(boolean isPrivate, int addresses, long seed) {
+    world = new World(new SeededChoices(seed), Trace.silent());
     fleet = new PresetFleet(world, isPrivate, addresses);
     layout = new PresetLayout(fleet);
     fleet.ledger.consumers.add(billing);

@@ -191,7 +191,9 @@ final class BlobKeeper {
     BlobEntry known = store.find(keep.id());
     boolean isRetained = references.retains(keep.id().topic())
         || (known != null && known.grade() == BlobEntry.Grade.KEPT);
-    if (!isRetained && !(keep.isNamed() && isAuthor(peer, keep))) {
+    boolean isOffered =
+        isRetained && node.settings().takesUnnamedCopies(keep.id().topic());
+    if (!isOffered && !(keep.isNamed() && isAuthor(peer, keep))) {
       return Future.succeededFuture(new BlobReply.Refusal(
           "it does not retain the topic; name it, or give it a retention rule"));
     }

@@ -45,6 +45,15 @@ public record BlobSettings(
     return rule == null ? null : rule.backpressure();
   }
 
+  /** Whether an author that has not named this node can make it download a file. A device may be on a metered link, so it needs a rule. */
+  boolean takesUnnamedCopies(String topic) {
+    Backpressure refusing = backpressure(topic);
+    return kind != NodeKind.EDGE
+        || isGateway
+        || (storage.rules().retentionClass(topic) != null
+            && (refusing == null || !refusing.readers().isEmpty()));
+  }
+
   /** Whether a gateway keeps this content of a device until a hub has it. */
   boolean keepsHeld(BlobId file) {
     Backpressure rule = backpressure(file.topic());

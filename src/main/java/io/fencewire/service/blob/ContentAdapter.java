@@ -45,6 +45,11 @@ final class ContentAdapter implements ContentIndex.ContentPort {
   }
 
   @Override
+  public boolean takesUnnamedCopies(String topic) {
+    return node.settings().takesUnnamedCopies(topic);
+  }
+
+  @Override
   public void fetch(ContentDemand demand) {
     node.bus().run(node.context(), () -> {
       if (!store.isClosed()) {

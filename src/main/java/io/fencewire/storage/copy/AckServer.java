@@ -14,6 +14,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
@@ -137,7 +138,19 @@ public final class AckServer {
   private boolean takesContent(AckQuery query) {
     return !query.files().isEmpty()
         && store.disk() != null
-        && (query.isNamed() || isRetained(query));
+        && (query.isNamed() || (isRetained(query) && takesUnnamedCopies(query)));
+  }
+
+  private boolean takesUnnamedCopies(AckQuery query) {
+    return node.contents().port().takesUnnamedCopies(topicOf(query));
+  }
+
+  /** Whether this store leaves files of a log to others. Its author must then neither count on it, nor take that for a refusal. */
+  private boolean skipsContent(AckQuery query) {
+    return !query.isNamed()
+        && !takesUnnamedCopies(query)
+        && !(details.withoutContent(query).isEmpty()
+            && node.contents().with(query.log(), ContentState.UNWANTED).isEmpty());
   }
 
   /**
@@ -321,6 +334,7 @@ public final class AckServer {
         : received(query);
     return new LogAck(
         isRetained(query)
+            && !skipsContent(query)
             && backlogs.hubsNeeding(query.topic(), query.log().author()).isEmpty(),
         isFinal(source, query) && !isWriting,
         MessageRanges.toList(query.log(), served(query, received), first),
@@ -339,9 +353,13 @@ public final class AckServer {
     return messages.minus(store.verdicts().messages(query.log()));
   }
 
-  private boolean isRetained(AckQuery query) {
+  private String topicOf(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
-    String topic = log == null ? query.topic() : log.topic().name;
+    return log == null ? query.topic() : log.topic().name;
+  }
+
+  private boolean isRetained(AckQuery query) {
+    String topic = topicOf(query);
     return store.disk() != null
         && gossip.wants(topic)
         && !backlogs.keepsOnlyOwn(topic)

@@ -38,7 +38,9 @@ final class CopyFailureExplainer {
         return CopyPolicy.isGateway(copy) && log.protection == CopyPolicy.Protection.RULE
             ? "a gateway is no copy under a refusing rule"
             : "it neither uses '" + log.topic
-                + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
+                + "' nor has retention for it"
+                + (log.files.isEmpty() ? "" : ", or it is an edge node that only reads its files")
+                + " (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
       }
       if (!CopyPolicy.uncounted(log, quorum, copy).isEmpty()) {
         return "it lacks another hub's group for '" + log.topic

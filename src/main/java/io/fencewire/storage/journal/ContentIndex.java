@@ -103,6 +103,11 @@ public final class ContentIndex {
       return true;
     }
 
+    /** Whether this node downloads the files of a topic that it retains for an author that has not named it. */
+    default boolean takesUnnamedCopies(String topic) {
+      return true;
+    }
+
     /** Fetches content, or notes that it is declined. */
     default void fetch(ContentDemand demand) {}
 
