@@ -146,15 +146,20 @@ final class CopyLedger {
     for (OwnLogCopies log : logs.values()) {
       log.evicted = log.tracked.minus(held(log));
       RangeSet lost = log.evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
-      if (!lost.isEmpty() && stores.isEmpty()) {
+      if (!lost.isEmpty() && !mayHaveUnsavedCopies(log)) {
         recordLoss(log, lost);
       } else if (!lost.isEmpty()) {
         evicted(log.id);
       }
       update(log);
     }
-    recovering = stores.isEmpty() ? Set.of() : new HashSet<>(uncopied);
+    recovering = uncopied.stream().filter(this::mayHaveUnsavedCopies).collect(Collectors.toSet());
     recoveredAt = clock.now() + RECOVERY_MILLIS;
+  }
+
+  /** An outbox or a refusing rule frees a message for its copy, even if the crash came before any acknowledgement was saved. */
+  private boolean mayHaveUnsavedCopies(OwnLogCopies log) {
+    return !stores.isEmpty() || log.isInOutbox() || store.backlogs().refuses(log.topic);
   }
 
   /** A crash may have lost the latest marks of files. Release 5 had none, and named their holders elsewhere. */
