@@ -15,6 +15,7 @@ import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogEndFetcher;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -227,6 +228,8 @@ final class RuleWaitResolver {
       if (!isRemoved && listing.table() == null && listing.replica().peer().equals(author)) {
         last = Math.max(last, listing.ranges().last());
         expected.addAll(listing.ranges());
+      } else if (isEvictedEnd(listing, author)) {
+        last = Math.max(last, listing.ranges().last());
       }
     }
     expected.removeAll(upTo(store.floor(log)).minus(log.stored()));
@@ -240,6 +243,15 @@ final class RuleWaitResolver {
     log.refused().keySet().forEach(gone::add);
     gone.addAll(log.stored().minus(log.served(false)));
     return gone;
+  }
+
+  /** Whether an author says that it has evicted a log's last batch, and has listed all that it still has. */
+  private static boolean isEvictedEnd(LogIndex.Listing listing, PeerId author) {
+    ReplicaState replica = listing.replica();
+    return LogEndFetcher.TABLE.equals(listing.table())
+        && replica.peer().equals(author)
+        && replica.catalog().isListed()
+        && !replica.catalog().isTruncated();
   }
 
   /** Whether its author lists a later run, and either has listed all that it has, or the log's end was evicted somewhere. */

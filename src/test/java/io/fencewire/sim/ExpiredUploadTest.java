@@ -1,0 +1,81 @@
+package io.fencewire.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.TopicPattern;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A device publishes a scan while it is cut off, and its own retention rule deletes that before a hub has it. */
+@Tag("slow")
+class ExpiredUploadTest {
+  private final PresetScenario net = new PresetScenario(true);
+  private final SimLan lan = new SimLan(net.fleet.net);
+  private final PresetHost device = net.add(PresetHost.Kind.DEVICE, lan);
+  private final ConsumerHistory archive =
+      new ConsumerHistory(PresetTopic.ARCHIVE, PresetTopic.SCANS, null);
+
+  @AfterEach
+  void close() {
+    net.close();
+  }
+
+  /** The device stays cut off. */
+  private void loseAScan() {
+    net.fleet.ledger.consumers.add(archive);
+    net.hubs.forEach(hub -> hub.groups.add(archive.name));
+    device.configuration.set(
+        "gossip.retention",
+        JsonArray.of(JsonObject.of("topic", "scans/*", "keep", "1MiB", "keepFor", "1m")));
+    net.start(host -> host.configuration.set("storage.maxBytes", "8MiB"));
+    Publication first = scan();
+    net.run(20);
+    assertThat(archive.isDoneWith(first)).isTrue();
+    cut(true);
+    scan();
+    net.run(100);
+  }
+
+  private Publication scan() {
+    Publication scan =
+        net.fleet.ledger.create(device, PresetTopic.SCANS, 5_000, false, net.world.now());
+    device.onApplication(application -> application.publish(scan, false));
+    return scan;
+  }
+
+  private void cut(boolean isCut) {
+    net.fleet.hosts.stream()
+        .filter(host -> !host.equals(device))
+        .forEach(host -> net.cut(device, host, isCut));
+  }
+
+  @ParameterizedTest(name = "with a gateway: {0}, with a restart: {1}")
+  @CsvSource({"false, false", "false, true", "true, false"})
+  void theGroupReportsAGapSoonAfterTheDeviceIsBack(boolean hasGateway, boolean restarts) {
+    if (hasGateway) {
+      net.add(PresetHost.Kind.GATEWAY, lan);
+    }
+    loseAScan();
+    if (restarts) {
+      net.restart(device);
+    }
+    cut(false);
+    net.run(90);
+
+    for (PresetHost host : net.hubs) {
+      assertThat(net.call(host, hub -> hub.peers.groups()).result())
+          .allSatisfy(group -> assertThat(group.lag()).isZero());
+      assertThat(net.call(
+                  host,
+                  hub -> hub.peers
+                      .topics(TopicPattern.of(PresetTopic.SCANS.pattern()))
+                      .skipped(archive.name))
+              .result())
+          .hasSize(1);
+    }
+  }
+}
