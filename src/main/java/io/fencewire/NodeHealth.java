@@ -38,7 +38,7 @@ public final class NodeHealth {
     return !causes.isEmpty();
   }
 
-  /** Why it is degraded: a description under {@code disk}, {@code damage}, {@code certificate}, {@code backlog}, {@code bridge}, {@code reader}, {@code redundancy} or {@code membership}. Later versions may add keys, and so may {@linkplain io.fencewire.api.PeerNetwork#addHealthCheck applications}. */
+  /** Why it is degraded: a description under {@code disk}, {@code damage}, {@code certificate}, {@code backlog}, {@code bridge}, {@code reader}, {@code redundancy}, {@code loss} or {@code membership}. Later versions may add keys, and so may {@linkplain io.fencewire.api.PeerNetwork#addHealthCheck applications}. */
   public Map<String, String> causes() {
     return causes;
   }

@@ -539,6 +539,7 @@ final class GossipEngine {
     gauges.put("waiting", publishing.waiting());
     gauges.put("unreplicated", replication.copies().uncopiedCount());
     gauges.put("unreplicated_age_seconds", replication.copies().uncopiedAgeMillis() / 1_000);
+    gauges.put("unaccepted_losses", replication.copies().unacceptedLossCount());
     replication.backlogs().addGauges(gauges);
     return gauges;
   }

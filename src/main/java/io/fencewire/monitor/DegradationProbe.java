@@ -80,12 +80,21 @@ public final class DegradationProbe {
         findings(bus, HealthRegistry.Subject.DAMAGE),
         "enrolment",
         findings(bus, HealthRegistry.Subject.ENROLMENT),
+        "loss",
+        gossip.map(gauges -> loss(gauges.getOrDefault("unaccepted_losses", 0L))),
         "membership",
         membership(bus),
         "reader",
         findings(bus, HealthRegistry.Subject.READER),
         "redundancy",
         findings(bus, HealthRegistry.Subject.REDUNDANCY));
+  }
+
+  private static String loss(long messages) {
+    return messages == 0
+        ? ""
+        : messages + (messages == 1 ? " own message was" : " own messages were")
+            + " deleted without a copy; a flush with acceptLoss names the loss, and accepts it";
   }
 
   private static Future<String> stuckRules(NodeBus bus) {

@@ -2,11 +2,19 @@ package io.fencewire.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DeviceStatus;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.TopicPattern;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.monitor.DegradationProbe;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -53,6 +61,29 @@ class ExpiredUploadTest {
         .forEach(host -> net.cut(device, host, isCut));
   }
 
+  private @Nullable Throwable flush(PublishOptions options) {
+    return net.call(device, application -> application.peers.flush(options)).cause();
+  }
+
+  private Map<String, String> health() {
+    return net.call(
+            device,
+            application ->
+                DegradationProbe.causes(new NodeBus(application.vertx(), device.toString())))
+        .result();
+  }
+
+  private DeviceStatus row() {
+    return net
+        .call(net.hubs.get(0), hub -> hub.peers.devices(new DeviceQuery()))
+        .result()
+        .devices()
+        .stream()
+        .filter(row -> row.name().equals(device.member))
+        .findFirst()
+        .orElseThrow();
+  }
+
   @ParameterizedTest(name = "with a gateway: {0}, with a restart: {1}")
   @CsvSource({"false, false", "false, true", "true, false"})
   void theGroupReportsAGapSoonAfterTheDeviceIsBack(boolean hasGateway, boolean restarts) {
@@ -77,5 +108,22 @@ class ExpiredUploadTest {
               .result())
           .hasSize(1);
     }
+  }
+
+  @Test
+  void healthAndTheDeviceListShowTheLossUntilAFlushAcceptsIt() {
+    loseAScan();
+    assertThat(health().get("loss")).startsWith("1 own message was deleted");
+    net.restart(device);
+    cut(false);
+    net.run(90);
+    assertThat(row().causes()).containsExactly("loss");
+
+    assertThat(flush(new PublishOptions())).isNotNull();
+    assertThat(health()).containsOnlyKeys("loss");
+    assertThat(flush(new PublishOptions().setAcceptLoss(true))).isNull();
+    assertThat(flush(new PublishOptions())).isNull();
+    net.run(90);
+    assertThat(row().causes()).isEmpty();
   }
 }

@@ -45,6 +45,8 @@ public final class MachineChecks {
           "Fix or start the named reader or group. 'fencewire reader list' and 'fencewire group list' show their lag and dead letters.",
       "backlog",
           "Start the reader or the hub that the rule waits for. 'fencewire rule list' names it.",
+      "loss",
+          "Check the node's retention rules and storage.maxAge, which also delete unsent messages. Then call flush with acceptLoss.",
       "bridge", "Start the node that consumes the bridged address.",
       "certificate",
           "Renew the files of admin.certificateFile and admin.keyFile. The node loads them without a restart.",

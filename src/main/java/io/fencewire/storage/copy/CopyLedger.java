@@ -693,6 +693,17 @@ final class CopyLedger {
         .sum();
   }
 
+  /** How many evicted messages still have no copy, and were not given up. Revoked ones may become valid again. */
+  long openLossCount() {
+    return uncopied.stream()
+        .filter(log -> !log.lost.isEmpty())
+        .mapToLong(log -> CopyPolicy.uncopied(log)
+            .intersect(log.lost)
+            .minus(store.revocations().numbers(log.topic, log.id))
+            .count())
+        .sum();
+  }
+
   /** How many messages were evicted without a copy since the start. */
   long lostCount() {
     return lostCount;

@@ -495,6 +495,11 @@ public final class CopyTracker {
     return CopyPolicy.uncopied(log).minus(log.lost).next(0);
   }
 
+  /** How many own messages are lost, until a flush accepts that. A node without an outbox may have no replica by design, so it counts none. */
+  public long unacceptedLossCount() {
+    return store.backlogs().hasOutbox() ? ledger.openLossCount() : 0;
+  }
+
   /** How many own messages were evicted without a copy since the start. */
   public long lostCount() {
     return ledger.lostCount();
