@@ -129,17 +129,23 @@ record CopyClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
   private static NotReplicatedException flushFailure(AwaitCopies command, List<CopyResult> failed) {
     int copies = failed.stream().mapToInt(CopyResult::copies).min().orElseThrow();
     long missing = failed.stream().mapToLong(CopyResult::missing).sum();
+    long abandoned = failed.stream().mapToLong(CopyResult::abandoned).sum();
     return new NotReplicatedException(
         "flush failed"
             + (missing == 0
                 ? ""
-                : " with " + missing + " messages that have as few as " + copies + " of "
-                    + command.copies() + " copies")
+                : " with " + missing
+                    + (missing == 1 ? " message that has " : " messages that have as few as ")
+                    + copies + " of " + command.copies() + " copies")
+            + (abandoned > 0 && abandoned < missing
+                ? "; the loss concerns " + abandoned
+                    + " of them, and the others wait for copies or for their confirmation"
+                : "")
             + ": "
             + failed.stream().map(CopyResult::problem).distinct().collect(Collectors.joining("; ")),
         null,
         copies,
         missing,
-        failed.stream().mapToLong(CopyResult::abandoned).sum());
+        abandoned);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.DeviceStatus;
+import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.bus.NodeBus;
@@ -125,5 +126,24 @@ class ExpiredUploadTest {
     assertThat(flush(new PublishOptions())).isNull();
     net.run(90);
     assertThat(row().causes()).isEmpty();
+  }
+
+  @Test
+  void aFlushTellsTheLostMessageFromThoseThatStillWait() {
+    loseAScan();
+    net.send(device, PresetTopic.ORDERS);
+    net.send(device, PresetTopic.ORDERS);
+    net.run(1);
+    // No hub can confirm the first scan either.
+    assertThat(flush(new PublishOptions()))
+        .isInstanceOf(NotReplicatedException.class)
+        .hasMessageStartingWith("flush failed with 4 messages")
+        .hasMessageContaining("the loss concerns 1 of them");
+
+    cut(false);
+    net.run(60);
+    assertThat(flush(new PublishOptions()))
+        .hasMessageStartingWith("flush failed with 1 message that has 0 of")
+        .hasMessageContaining("until one accepts the loss");
   }
 }

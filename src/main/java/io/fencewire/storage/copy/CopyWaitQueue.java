@@ -456,7 +456,10 @@ final class CopyWaitQueue {
         .collect(Collectors.joining("; ", "messages ", messages.size() > 3 ? " and others " : " "));
     affected.forEach((waiter, count) -> {
       if (count > 0) {
-        fail(waiter, cause + why, count);
+        String advice = isAccepted || !waiter.isFlush()
+            ? ""
+            : ". Later flushes fail too, until one accepts the loss with acceptLoss";
+        fail(waiter, cause + why + advice, count);
       }
     });
     messages.forEach(isAccepted ? ledger::abandon : (log, some) -> log.reported.addAll(some));
