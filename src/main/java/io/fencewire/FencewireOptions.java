@@ -118,7 +118,7 @@ public final class FencewireOptions {
     return set("network.enrolCode", code);
   }
 
-  /** Has the node get its name from the callback of an enroller, which gets this data. It applies to the first of these that is not retired. */
+  /** Has the node get its name from the callback of an enroller, which gets this data. It applies to the first of these that works. */
   public FencewireOptions setEnrollers(List<String> names, String data) {
     return set("network.enrollers", new JsonArray(List.copyOf(given(names, "names"))))
         .set("network.enrolData", given(data, "data"));

@@ -69,7 +69,7 @@ public final class Enroller {
 
   /**
    * Decides on each device that applies without a code. The callback has 6 s, and is called again with each attempt until it
-   * approves. A failure defers the device. Anybody with the factory image can apply, so check the request's data.
+   * approves. After a failure or a timeout, the device asks its next enroller, or this one again. Anybody with the factory image can apply, so check the request's data.
    */
   public Subscription approveWith(Function<EnrolmentRequest, Future<EnrolmentDecision>> callback) {
     ArgumentCheck.given(callback, "callback");
@@ -81,7 +81,7 @@ public final class Enroller {
             .compose(callback)
             .map(EnrolmentDecision::toJson)
             .onFailure(bus.reporter())
-            .otherwise(EnrolmentDecision.defer("its application has failed").toJson())
+            .otherwise(JsonObject.of("outcome", "failed", "text", "its application has failed"))
             .onSuccess(message::reply);
       });
       return () -> bus.stop(consumer);

@@ -75,7 +75,7 @@ final class NetworkKeys {
       OptionType.list(
           "the names of enrollers", text -> PolicyEditor.name("the enroller's name", text)),
       List.of(),
-      "the enrollers whose callbacks may give this node its name. It applies to the first that is not retired");
+      "the enrollers whose callbacks may give this node its name. It applies to the first that works");
   static final OptionKey<String> ENROL_DATA = OptionKey.of(
       "network.enrolData",
       text("a text", "(?s).*"),

@@ -110,7 +110,8 @@ public record EnrollerEntry(
     return new MemberStatus(member, role, stateOf(grant.serial()));
   }
 
-  MemberState stateOf(long serial) {
+  /** What the owner has decided about a serial. */
+  public MemberState stateOf(long serial) {
     return removed.has(serial)
         ? MemberState.REMOVED
         : suspended.has(serial) ? MemberState.SUSPENDED : MemberState.ACTIVE;

@@ -24,8 +24,10 @@ public record EnrolmentAnswer(Outcome outcome, Bytes content) {
     UNREACHED,
     GRANTED,
     REFUSED,
-    /** The enroller has not decided yet. */
-    DEFERRED
+    /** The enroller's application will decide later. */
+    DEFERRED,
+    /** The enroller runs, but has a fault. The device may ask another. */
+    UNAVAILABLE
   }
 
   /** One without a grant. A long reason is cut. */

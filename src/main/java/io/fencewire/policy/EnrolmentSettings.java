@@ -2,7 +2,6 @@ package io.fencewire.policy;
 
 import io.fencewire.protocol.wire.Bytes;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +26,16 @@ public record EnrolmentSettings(
     return code != null || !enrollers.isEmpty();
   }
 
-  /** The one enroller to which it applies under a policy: that of its code, or else the first that is not retired. Null if there is none. */
-  public @Nullable EnrollerEntry choose(Policy policy) {
-    Stream<EnrollerEntry> ofCode = policy.enrollers().stream().filter(this::hasCodeOf);
-    Stream<EnrollerEntry> named = enrollers.stream()
-        .flatMap(name -> policy.enrollers().stream().filter(one -> one.name().equals(name)));
-    return Stream.concat(ofCode, named)
-        .filter(one -> !one.isRetired())
-        .findFirst()
-        .orElse(null);
+  /** The enrollers to which it may apply, in their order. Only one ledger has a code, so its holder asks no other until that is retired. */
+  public List<EnrollerEntry> candidates(Policy policy) {
+    List<EnrollerEntry> open =
+        policy.enrollers().stream().filter(one -> !one.isRetired()).toList();
+    List<EnrollerEntry> ofCode = open.stream().filter(this::hasCodeOf).toList();
+    return ofCode.isEmpty()
+        ? enrollers.stream()
+            .flatMap(name -> open.stream().filter(one -> one.name().equals(name)))
+            .toList()
+        : ofCode;
   }
 
   /** Whether its code is one of this enroller. */

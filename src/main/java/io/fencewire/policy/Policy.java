@@ -205,6 +205,11 @@ public final class Policy {
     return enrollers.get(key);
   }
 
+  /** The enrollers that can grant a name, or could before they were retired. */
+  public List<EnrollerEntry> enrollersOf(String member) {
+    return enrollers().stream().filter(one -> one.covers(member)).toList();
+  }
+
   /** The enroller whose grant counts for a node; null if it has none, or if the node has an entry of its own. */
   public @Nullable EnrollerEntry enrollerOf(PeerId node, @Nullable Issuer issuer) {
     return issuer == null || !issuer.isNamed() || lists(node) ? null : enrollers.get(issuer.key());

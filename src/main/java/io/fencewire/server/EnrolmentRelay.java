@@ -83,6 +83,9 @@ record EnrolmentRelay(
     }
     write(connection, body);
     boolean isOwn = connection.direction() == Direction.OUTBOUND;
+    if (isOwn) {
+      connection.membership().application(body);
+    }
     enter(
         connection,
         isOwn ? Phase.APPLIED : Phase.ANSWERED,

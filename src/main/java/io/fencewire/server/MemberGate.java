@@ -61,6 +61,7 @@ final class MemberGate {
     private ReadScope scope = ReadScope.ALL;
     private ReadScope ownScope = ReadScope.ALL;
     private EnrolmentRelay.Phase enrolment = EnrolmentRelay.Phase.NONE;
+    private Bytes application = Bytes.EMPTY;
     // Whether this node has shown an applicant's certificate.
     private boolean isApplying;
 
@@ -70,6 +71,15 @@ final class MemberGate {
 
     void enrolment(EnrolmentRelay.Phase next) {
       enrolment = next;
+    }
+
+    /** The application that this node has sent on it; empty if there is none. */
+    Bytes application() {
+      return application;
+    }
+
+    void application(Bytes sent) {
+      application = sent;
     }
 
     /** Whether the connection serves an enrolment, and so will never be admitted. */

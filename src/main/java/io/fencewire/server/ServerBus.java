@@ -173,7 +173,8 @@ final class ServerBus implements ServerPort {
   public void enrolmentStep(ServerConnection connection, @Nullable PeerId applicant, Bytes body) {
     bus.askHere(
             bus.addresses().enrolment(bus.jvm()),
-            new MemberMessage.EnrolmentStep(applicant, body),
+            new MemberMessage.EnrolmentStep(
+                applicant, body, connection.membership().application()),
             EnrolmentRelay.SERVICE_MILLIS,
             MemberMessage.Document.class)
         .map(MemberMessage.Document::bytes)

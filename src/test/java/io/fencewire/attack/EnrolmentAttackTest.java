@@ -35,7 +35,7 @@ class EnrolmentAttackTest {
   private static final int UNREACHED = 0;
   private static final int GRANTED = 1;
   private static final int REFUSED = 2;
-  private static final int DEFERRED = 3;
+  private static final int UNAVAILABLE = 4;
   private static final long CUT_MILLIS = 3_000;
 
   private final FleetOwner fleet = new FleetOwner();
@@ -141,7 +141,7 @@ class EnrolmentAttackTest {
       for (int i = 0; i < size(10, 300); i++) {
         Key thief = Key.draw();
         byte[] grant = fleet.owner.grant(thief, fleet.image);
-        expectOutcome(DEFERRED, apply(node, thief, null), "an application without a code");
+        expectOutcome(UNAVAILABLE, apply(node, thief, null), "an application without a code");
         expectOutcome(REFUSED, apply(node, thief, FleetOwner.guess(i % 2)), "a guessed code");
         for (Frame frame :
             List.of(Frame.noncePing(1), fleet.batch(thief, 1, "readings/image", grant))) {

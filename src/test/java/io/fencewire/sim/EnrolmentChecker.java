@@ -4,10 +4,8 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.CodeOptions;
-import io.fencewire.api.EnrolmentDecision;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Issuer;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -68,11 +66,7 @@ final class EnrolmentChecker {
     PresetApplication office = fleet.office().application();
     if (office != null && !office.equals(approver)) {
       approver = office;
-      office.run(() -> office
-          .peers
-          .enroller()
-          .approveWith(request ->
-              Future.succeededFuture(EnrolmentDecision.approve(request.data().toString()))));
+      PresetEnrollers.approveAll(fleet.office());
     }
     if (office != null && !hasCode && seconds % 10 == 5) {
       office.run(() -> office

@@ -358,6 +358,8 @@ class EnrolmentTest {
             .cause())
         .hasMessageContaining("these devices are removed")
         .hasMessageEndingWith(NAME);
+    assertThat(codes(new CodeOptions(), NAME).cause())
+        .hasMessageContainingAll("a device that the owner has removed", "codes --replace");
     assertThat(enrolled(device).result().isActive()).isFalse();
   }
 

@@ -45,6 +45,9 @@ final class PresetFleet {
   /** Whether the policy has format 3. The devices then have grants of an enroller, and the office runs another. */
   boolean hasEnrollers;
 
+  /** Whether the only instance then runs a second enroller with the office's prefix. */
+  boolean hasSpareEnroller;
+
   /** The heap of each node. With a tiny one, a few batches fill the budget for unverified ones. */
   long heapBytes = SimJvm.HEAP_BYTES;
 

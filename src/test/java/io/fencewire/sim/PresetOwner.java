@@ -46,6 +46,7 @@ final class PresetOwner {
   /** The enroller that the office runs, with its prefix and its highest serial. */
   static final String ENROLLER = "office";
 
+  static final String SPARE_ENROLLER = "spare";
   static final String PREFIX = "n/";
   static final int SERIAL_MAX = 100;
 
@@ -55,6 +56,7 @@ final class PresetOwner {
   private static final int IMAGE_KEY = 900;
   private static final int FACTORY_KEY = 901;
   private static final int OFFICE_KEY = 902;
+  private static final int SPARE_KEY = 904;
   static final SigningIdentity ENROLLER_KEY = new ToyIdentity(OFFICE_KEY);
 
   private static final int ROOT_KEY = 1_000;
@@ -127,6 +129,18 @@ final class PresetOwner {
           .enrollers()
           .add(ENROLLER_KEY.peerId(), ENROLLER, "applied", "office", PREFIX, 2, SERIAL_MAX);
     }
+    if (fleet.hasSpareEnroller) {
+      draft
+          .enrollers()
+          .add(
+              new ToyIdentity(SPARE_KEY).peerId(),
+              SPARE_ENROLLER,
+              "applied",
+              "instance",
+              PREFIX,
+              2,
+              SERIAL_MAX);
+    }
     members.stream()
         .filter(host -> !isEnrolled(host))
         .forEach(host -> add(draft, host.member, host.kind));
@@ -153,6 +167,9 @@ final class PresetOwner {
     }
     if (fleet.hasEnrollers && host.kind == PresetHost.Kind.OFFICE) {
       host.configuration.set("network.enrollerKey", enrollerKey(OFFICE_KEY));
+    }
+    if (fleet.hasSpareEnroller && host.kind == PresetHost.Kind.INSTANCE) {
+      host.configuration.set("network.enrollerKey", enrollerKey(SPARE_KEY));
     }
     OwnerStore store = open();
     Invitation invitation = new Invitation(

@@ -31,6 +31,11 @@ public final class PresetSchedule implements Schedule {
       world = new World(choices, trace);
       new PresetSensors(world).run();
     }
+    if (world.violation() == null && choices.oneIn(3)) {
+      world = new World(choices, trace);
+      PresetEnrollers.Fault[] faults = PresetEnrollers.Fault.values();
+      new PresetEnrollers(world).run(faults[choices.pick(faults.length)], choices.pick(600));
+    }
     return world.violation();
   }
 

@@ -2,6 +2,8 @@ package io.fencewire.sim;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.assembly.NodeCredentials;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.policy.MemberCertificate;
@@ -12,6 +14,7 @@ import io.fencewire.service.members.MembershipStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SimApplicant {
   final SigningIdentity identity;
   final HostConfiguration configuration;
-  final SimMemberFolder folder = new SimMemberFolder(() -> false);
+  SimMemberFolder folder = new SimMemberFolder(() -> false);
 
   /** A grant that it stores without applying; null for an honest machine. */
   @Nullable
@@ -110,6 +113,18 @@ final class SimApplicant {
       process = null;
       application = null;
     }
+  }
+
+  /** Ends the process, and deletes all but its key. */
+  void forgetGrant() {
+    kill();
+    folder = new SimMemberFolder(() -> false);
+  }
+
+  /** The causes of its degraded health. */
+  Future<Map<String, String>> causes() {
+    return call(network -> DegradationProbe.causes(
+        new NodeBus(Objects.requireNonNull(application).jvm().vertx(), name)));
   }
 
   /** What its stored grant says; null if it has none. */

@@ -40,8 +40,10 @@ public sealed interface MemberMessage extends BusRecord {
    *
    * @param applicant the peer that has sent this application; null if this node applies
    * @param body in that case the answer, or empty if the peer invites the application
+   * @param sent what this node has sent to get that answer; else empty
    */
-  record EnrolmentStep(@Nullable PeerId applicant, Bytes body) implements MemberMessage {}
+  record EnrolmentStep(@Nullable PeerId applicant, Bytes body, Bytes sent)
+      implements MemberMessage {}
 
   /** The reply; empty if it has none. */
   record Document(Bytes bytes) implements MemberMessage {}

@@ -150,6 +150,16 @@ final class DeviceJudge {
             && !verdict.member().equals(Policy.OWNER));
   }
 
+  private static boolean isRemoved(DeviceVerdict verdict) {
+    return verdict.member().state() == MemberState.REMOVED;
+  }
+
+  /** Whether another enroller could grant its name. That one learns only from the hubs that the name was given. */
+  private boolean reservesName(DeviceVerdict verdict) {
+    Policy present = policy.policy();
+    return present != null && present.enrollersOf(verdict.member().name()).size() > 1;
+  }
+
   /** The rows to remove: those of removed devices, those that have expired, and the least valuable beyond the limit. */
   Sweep sweep(List<List<DeviceObservation>> rows, int rowsMax) {
     List<List<DeviceObservation>> expired = new ArrayList<>();
@@ -169,7 +179,7 @@ final class DeviceJudge {
       boolean isSpare = !isMember(verdict)
           || (verdict.cause() == Cause.TEMPORARY
               && verdict.seenAt() < lastSeen.getOrDefault(verdict.member().name(), Long.MAX_VALUE));
-      if (verdict.member().state() == MemberState.REMOVED || (isOld && isSpare)) {
+      if (isRemoved(verdict) ? !reservesName(verdict) : isOld && isSpare) {
         expired.add(row);
       } else if (rows.size() > rowsMax) {
         kept.put(verdict, row);
@@ -181,7 +191,8 @@ final class DeviceJudge {
     return new Sweep(
         expired,
         kept.keySet().stream()
-            .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
+            .sorted(Comparator.comparing((DeviceVerdict one) -> !isRemoved(one))
+                .thenComparing(DeviceVerdict::hasRoute)
                 .thenComparing(DeviceVerdict::isLasting)
                 .thenComparingInt(one ->
                     one.issuer() == null ? -1 : -sharing.getOrDefault(Optional.of(one.issuer()), 0))

@@ -192,7 +192,7 @@ final class DeviceQueryServer {
                   ? "no member is looked up for an internal topic"
                   : policy.denial(
                       from, issuer.orElse(null), Right.REQUEST, query.getString("topic"));
-            case "lastGrant" -> {
+            case "lastGrant", "holders" -> {
               EnrollerEntry enroller = policy.policy() == null
                   ? null
                   : policy.policy().enroller(PeerId.parse(query.getString("enroller")));
@@ -222,6 +222,11 @@ final class DeviceQueryServer {
     return switch (query.getString("do")) {
       case "devices" -> devices(new DeviceSelector(query), bytesMax);
       case "lastGrant" -> lastGrant(PeerId.parse(query.getString("enroller")));
+      case "holders" ->
+        locator.holders(
+            PeerId.parse(query.getString("enroller")),
+            query.getString("member"),
+            PeerId.parse(query.getString("device")));
       case "dismiss" -> Future.succeededFuture(dismiss(query.getString("device")));
       case "locate" -> locator.locate(query.getString("member"), query.getString("topic"));
       default -> traces.trace(query);

@@ -146,14 +146,16 @@ public final class DeviceVerticle extends VerticleBase {
   }
 
   private Future<JsonObject> askHub(JsonObject query) {
-    if (!Set.of("devices", "locate", "lastGrant").contains(query.getString("do"))) {
+    String verb = query.getString("do");
+    boolean isOfEnroller = Set.of("lastGrant", "holders").contains(verb);
+    if (!isOfEnroller && !Set.of("devices", "locate").contains(verb)) {
       return Future.failedFuture(
           "node '" + settings.node() + "' is no hub; ask the admin port of a hub");
     }
     Buffer request =
         Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(query.toBuffer());
     return inTurn(request, query.getLong("millis", QUERY_MILLIS))
-        .map(reply -> reply.isEmpty() && query.getString("do").equals("lastGrant")
+        .map(reply -> reply.isEmpty() && isOfEnroller
             ? JsonObject.of("isWithoutList", true)
             : reply
                 .orElseThrow(() -> new IllegalStateException(

@@ -4,23 +4,26 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.EnrollerEntry;
+import io.fencewire.policy.NameHolder;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.Right;
 import io.fencewire.service.devices.DeviceVerdict.Cause;
+import io.fencewire.service.devices.HubStanding.Phase;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds the nodes of a member to which a hub has a route, for a request by name. To be used on one context. */
+/** Finds the nodes of a member: those with a route for a request by name, and all for an enroller. To be used on one context. */
 final class MemberLocator {
   /** How long a hub waits for the others before it says that nobody has a route. */
   private static final long REFRESH_MILLIS = 1_000;
@@ -50,10 +53,53 @@ final class MemberLocator {
     if (known.getBoolean("hasRoute", false) && known.getJsonArray("nodes").size() == 1) {
       return Future.succeededFuture(known);
     }
-    // It may have connected a moment ago, here or at another hub.
+    return refresh().map(isCurrent -> find(member, topic, isCurrent));
+  }
+
+  /** A node may have connected a moment ago, here or at another hub. The result is whether those have answered in time. */
+  private Future<Boolean> refresh() {
     Future<?> refreshed = Future.all(list.refresh(), list.sync().pullNow());
     return FutureLoops.awaitAtMost(vertx, refreshed, REFRESH_MILLIS)
-        .map(waited -> find(member, topic, refreshed.succeeded()));
+        .map(waited -> refreshed.succeeded());
+  }
+
+  /** The grants of other enrollers for a name or a device. The reply has {@code holders}, with the fields of a {@link NameHolder}. */
+  Future<JsonObject> holders(PeerId enroller, String member, PeerId applicant) {
+    return refresh().map(isCurrent -> {
+      DeviceJudge judge = list.judge();
+      Policy policy = judge.policy().policy();
+      if (policy == null || judge.hubs().stream().anyMatch(hub -> hub.phase() == Phase.COPYING)) {
+        throw new IllegalStateException("this hub is still copying the policy or the device list");
+      }
+      Set<PeerId> nodes = new LinkedHashSet<>(Set.of(applicant));
+      policy.enrollersOf(member).forEach(other -> nodes.addAll(devicesOf(other, member)));
+      Set<NameHolder> holders = new LinkedHashSet<>();
+      for (PeerId node : nodes) {
+        for (DeviceObservation one : list.registry().row(node)) {
+          EnrollerEntry other = policy.enrollerOf(node, one.issuer());
+          MemberState state = judge.policy().member(node, one.issuer()).state();
+          if (other != null && !other.key().equals(enroller) && state != MemberState.UNKNOWN) {
+            holders.add(new NameHolder(other.name(), state, node.equals(applicant)));
+          }
+        }
+      }
+      return JsonObject.of(
+          "holders",
+          new JsonArray(holders.stream()
+              .map(one -> JsonObject.of(
+                  "enroller",
+                  one.enroller(),
+                  "state",
+                  one.state().name(),
+                  "isApplicant",
+                  one.isApplicant()))
+              .toList()));
+    });
+  }
+
+  private Set<PeerId> devicesOf(EnrollerEntry enroller, String member) {
+    return list.registry()
+        .devicesOf(enroller.key(), member.substring(enroller.prefix().length()));
   }
 
   private JsonObject find(String member, String topic, boolean isCurrent) {
@@ -64,11 +110,7 @@ final class MemberLocator {
         : policy.content().entries().stream()
             .filter(entry -> entry.member().name().equals(member))
             .toList();
-    List<EnrollerEntry> enrollers = policy == null
-        ? List.of()
-        : policy.enrollers().stream()
-            .filter(enroller -> enroller.covers(member))
-            .toList();
+    List<EnrollerEntry> enrollers = policy == null ? List.of() : policy.enrollersOf(member);
     if (entries.isEmpty() && enrollers.isEmpty()) {
       return nowhere("the network has no member of that name");
     }
@@ -77,10 +119,7 @@ final class MemberLocator {
                 .map(entry -> entry.isInvitation()
                     ? list.registry().devicesOf(entry.key(), "")
                     : Set.of(entry.key())),
-            enrollers.stream()
-                .map(enroller -> list.registry()
-                    .devicesOf(
-                        enroller.key(), member.substring(enroller.prefix().length()))))
+            enrollers.stream().map(enroller -> devicesOf(enroller, member)))
         .toList();
     if (named.stream().mapToLong(Set::size).sum() > SHARING_MAX) {
       return JsonObject.of(

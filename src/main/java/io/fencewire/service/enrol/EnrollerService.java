@@ -6,6 +6,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.EnrollerEntry;
@@ -15,12 +16,14 @@ import io.fencewire.policy.EnrolmentApplication;
 import io.fencewire.policy.EnrolmentCode;
 import io.fencewire.policy.GrantQuery;
 import io.fencewire.policy.MemberCertificate;
+import io.fencewire.policy.NameHolder;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.enrol.EnrolmentLedger.Claim;
 import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
 import io.fencewire.service.presence.PeerIssuerClient;
 import io.fencewire.storage.journal.DiskJournal;
@@ -34,7 +37,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +55,8 @@ final class EnrollerService {
   private static final int FORWARDED_MAX = 64;
 
   private static final int UNDECIDED_MAX = 1_024;
-  private static final long AUDIT_MILLIS = 10_000;
+  private static final long AUDIT_MILLIS = 5_000;
+  private static final long HOLDERS_MILLIS = 4_000;
   private static final long START_MILLIS = 25_000;
   private static final int PARTIAL_AUDITS_MAX = 15;
 
@@ -130,31 +136,34 @@ final class EnrollerService {
 
   /** A grant that the hubs know, and the ledger does not, shows that the ledger was lost or restored, or that the key was copied. */
   private Future<?> audit() {
+    return askHub(JsonObject.of("do", "lastGrant"), AUDIT_MILLIS).onSuccess(reply -> {
+      compareWithLedger("a hub knows", reply.getLong("serial", 0L));
+      if (reply.getLong("repeated", 0L) > 0) {
+        stopGranting("two devices have its serial " + reply.getLong("repeated")
+            + ". The ledger was restored, or its key was copied");
+      }
+      isConfirmed |=
+          reply.getBoolean("isWithoutList", false) || reply.getBoolean("isComplete", false);
+      // A hub that was restored with the ledger has a list that is just as old. So an enroller
+      // that has worked before waits for the other hubs too, but not for one that stays down.
+      if (isConfirmed
+          || (reply.containsKey("serial")
+              && ledger.serials() > 0
+              && ++partialAudits > PARTIAL_AUDITS_MAX)) {
+        firstAudit.tryComplete();
+      }
+      auditProblem = reply.getString("error", "a hub has not answered yet");
+    });
+  }
+
+  /** Queries the device list. A failure is a reply with an {@code error}. */
+  private Future<JsonObject> askHub(JsonObject query, long millis) {
     return new JsonBus(vertx, bus)
         .askNear(
             bus.addresses().devices(),
-            JsonObject.of(
-                "do", "lastGrant", "enroller", key.peerId().toString(), "millis", AUDIT_MILLIS / 2),
-            AUDIT_MILLIS)
-        .otherwise(problem -> JsonObject.of("error", String.valueOf(problem.getMessage())))
-        .onSuccess(reply -> {
-          compareWithLedger("a hub knows", reply.getLong("serial", 0L));
-          if (reply.getLong("repeated", 0L) > 0) {
-            stopGranting("two devices have its serial " + reply.getLong("repeated")
-                + ". The ledger was restored, or its key was copied");
-          }
-          isConfirmed |=
-              reply.getBoolean("isWithoutList", false) || reply.getBoolean("isComplete", false);
-          // A hub that was restored with the ledger has a list that is just as old. So an enroller
-          // that has worked before waits for the other hubs too, but not for one that stays down.
-          if (isConfirmed
-              || (reply.containsKey("serial")
-                  && ledger.serials() > 0
-                  && ++partialAudits > PARTIAL_AUDITS_MAX)) {
-            firstAudit.tryComplete();
-          }
-          auditProblem = reply.getString("error", "a hub has not answered yet");
-        });
+            query.put("enroller", key.peerId().toString()).put("millis", millis),
+            2 * millis)
+        .otherwise(problem -> JsonObject.of("error", String.valueOf(problem.getMessage())));
   }
 
   private void compareWithLedger(String source, long serial) {
@@ -182,7 +191,7 @@ final class EnrollerService {
     if (entry == null) {
       return "this node's policy does not list the enroller of network.enrollerKey";
     }
-    // The hubs forget a removed device, so only the policy has its serial.
+    // The hubs may forget a removed device, and then only the policy has its serial.
     compareWithLedger("the policy has", entry.removed().last());
     String why = entry.isRetired()
         ? "the owner has retired it. Take network.enrollerKey out of this node's configuration"
@@ -245,14 +254,15 @@ final class EnrollerService {
   private Future<EnrolmentAnswer> decide(EnrolmentApplication application) {
     EnrolledNode earlier = ledger.grantOf(application.device());
     if (earlier != null) {
-      return granted(earlier);
+      // Its first answer may have been lost, and another enroller may have granted since.
+      return unlessHeld(earlier.identity(), earlier.grant().name(), true, () -> granted(earlier));
     }
     if (!obstacle().isEmpty()) {
-      return Future.succeededFuture(EnrolmentAnswer.of(Outcome.DEFERRED, obstacle()));
+      return unavailable(obstacle());
     }
     if (application.hasCode()) {
-      return grant(entry -> ledger.redeem(
-          entry, application, RuntimeEnvironment.of(vertx).wallMillis().getAsLong()));
+      return grant(() -> ledger.claimOfCode(
+          application, RuntimeEnvironment.of(vertx).wallMillis().getAsLong()));
     }
     return new JsonBus(vertx, bus)
         .askNear(
@@ -265,38 +275,80 @@ final class EnrollerService {
             CALLBACK_MILLIS)
         .otherwise(problem -> JsonObject.of(
             "outcome",
-            "deferred",
+            "failed",
             "text",
             NodeBus.isAbsence(problem)
                 ? "it takes only codes, until an application approves devices"
                 : "its application has not decided"))
         .compose(decision -> switch (decision.getString("outcome")) {
           case "approved", "replacing" ->
-            grant(entry -> ledger.approve(
-                entry,
+            grant(() -> EnrolmentLedger.claimOfApproval(
+                Objects.requireNonNull(entry()),
                 application.device(),
                 decision.getString("text"),
                 decision.getString("outcome").equals("replacing")));
-          default ->
-            Future.succeededFuture(EnrolmentAnswer.of(
-                decision.getString("outcome").equals("refused")
-                    ? Outcome.REFUSED
-                    : Outcome.DEFERRED,
-                decision.getString("text")));
+          case "refused" -> refused(decision.getString("text"));
+          case "deferred" ->
+            Future.succeededFuture(
+                EnrolmentAnswer.of(Outcome.DEFERRED, decision.getString("text")));
+          default -> unavailable(decision.getString("text"));
         });
   }
 
-  private interface GrantStep {
-    EnrolledNode apply(EnrollerEntry entry) throws RefusalException;
+  private static Future<EnrolmentAnswer> refused(@Nullable String reason) {
+    return Future.succeededFuture(EnrolmentAnswer.of(Outcome.REFUSED, String.valueOf(reason)));
   }
 
-  private Future<EnrolmentAnswer> grant(GrantStep step) {
-    if (!obstacle().isEmpty()) { // it may have come during the callback
-      return Future.succeededFuture(EnrolmentAnswer.of(Outcome.DEFERRED, obstacle()));
+  private static Future<EnrolmentAnswer> unavailable(String reason) {
+    return Future.succeededFuture(EnrolmentAnswer.of(Outcome.UNAVAILABLE, reason));
+  }
+
+  private interface ClaimSource {
+    Claim get() throws RefusalException;
+  }
+
+  private Future<EnrolmentAnswer> grant(ClaimSource source) {
+    try {
+      Claim claim = source.get();
+      return unlessHeld(claim.device(), claim.name(), claim.replaces(), () -> grantNow(claim));
+    } catch (RefusalException refusal) {
+      return refused(refusal.getMessage());
+    }
+  }
+
+  /** Asks a hub first if another enroller can grant the name too. That one may be down, so its ledger can't be asked. */
+  private Future<EnrolmentAnswer> unlessHeld(
+      PeerId device, String name, boolean replaces, Supplier<Future<EnrolmentAnswer>> then) {
+    EnrollerEntry entry = Objects.requireNonNull(entry());
+    String member = entry.prefix() + name;
+    if (Objects.requireNonNull(state.current().policy()).enrollersOf(member).size() < 2) {
+      return then.get();
+    }
+    return askHub(
+            JsonObject.of("do", "holders", "member", member, "device", device.toString()),
+            HOLDERS_MILLIS)
+        .compose(reply -> reply.containsKey("error")
+            ? unavailable("no hub has said whether another enroller has granted the name: "
+                + reply.getString("error"))
+            : reply.getJsonArray("holders", new JsonArray()).stream()
+                .map(JsonObject.class::cast)
+                .map(one -> new NameHolder(
+                    one.getString("enroller"),
+                    MemberState.valueOf(one.getString("state")),
+                    one.getBoolean("isApplicant")))
+                .flatMap(holder -> Stream.ofNullable(holder.refusal(entry, member, replaces)))
+                .findFirst()
+                .map(EnrollerService::refused)
+                .orElseGet(then));
+  }
+
+  private Future<EnrolmentAnswer> grantNow(Claim claim) {
+    if (!obstacle().isEmpty()) { // it may have come while the callback or a hub was asked
+      return unavailable(obstacle());
     }
     EnrollerEntry entry = Objects.requireNonNull(entry());
     try {
-      EnrolledNode node = step.apply(entry);
+      EnrolledNode node = ledger.grant(entry, claim);
       LOG.info(
           "{}: enroller '{}' grants the name '{}{}' to {}, with serial {}",
           bus.addresses().node(),
@@ -307,8 +359,7 @@ final class EnrollerService {
           node.grant().serial());
       return granted(node);
     } catch (RefusalException refusal) {
-      return Future.succeededFuture(
-          EnrolmentAnswer.of(Outcome.REFUSED, String.valueOf(refusal.getMessage())));
+      return refused(refusal.getMessage());
     }
   }
 
@@ -320,7 +371,7 @@ final class EnrollerService {
                 Outcome.GRANTED,
                 MemberCertificate.grant(state.network(), key, node.grant(), node.identity())),
             false))
-        .otherwise(problem -> EnrolmentAnswer.of(Outcome.DEFERRED, "it can't write its ledger"));
+        .otherwise(problem -> EnrolmentAnswer.of(Outcome.UNAVAILABLE, "it can't write its ledger"));
   }
 
   private Future<Buffer> listGrants(Bytes request) {

@@ -1,6 +1,7 @@
 package io.fencewire.service.enrol;
 
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.EnrolmentAnswer;
 import io.fencewire.policy.EnrolmentAnswer.Outcome;
@@ -37,11 +38,9 @@ final class EnrolmentClient {
   private final SigningIdentity identity;
   private final EnrolmentSettings settings;
   private final long nonce;
-  private @Nullable EnrolmentApplication application;
+  private final EnrollerSelector enrollers;
   private Future<?> saving = Future.succeededFuture();
   private String problem = "no hub or gateway has answered yet";
-  // The enroller's last answer, if that was a refusal.
-  private String refusal = "";
   // Why its peers refuse its grant, if it can't apply again either.
   private String exclusion = "";
   private @Nullable Long appliedAgainAt;
@@ -60,6 +59,7 @@ final class EnrolmentClient {
     this.identity = identity;
     this.settings = settings;
     this.nonce = nonce;
+    this.enrollers = new EnrollerSelector(settings);
   }
 
   /** Why the node has no grant; empty if it does not apply. */
@@ -67,9 +67,9 @@ final class EnrolmentClient {
     return state.applicant() == null ? exclusion : "this node is not enrolled: " + problem;
   }
 
-  /** The reason, if the enroller's last answer was a refusal; else empty. */
+  /** The reason, if the last decision of an enroller was a refusal; else empty. */
   String refusal() {
-    return state.applicant() == null ? "" : refusal;
+    return state.applicant() == null ? "" : enrollers.refusal();
   }
 
   private void report(String latest) {
@@ -108,7 +108,7 @@ final class EnrolmentClient {
     }
     EnrollerEntry own =
         policy.enrollerOf(identity.peerId(), state.self().certificate().issuer());
-    EnrollerEntry enroller = settings.choose(policy);
+    EnrollerEntry enroller = enrollers.choose(policy);
     Issuer grant = state.self().certificate().issuer();
     if (own != null
         && (own.seal() == null
@@ -128,13 +128,7 @@ final class EnrolmentClient {
               ? "the enroller of its code"
               : "the enrollers " + settings.enrollers())
           + ", or the owner has retired that");
-      refusal = policy.enrollers().stream().anyMatch(settings::hasCodeOf)
-          ? "the owner has retired the enroller of its code; give it a code of another one"
-          : "";
       return Future.succeededFuture(Bytes.EMPTY);
-    }
-    if (application != null && application.enroller().equals(enroller.key())) {
-      return Future.succeededFuture(application.encode());
     }
     return vertx
         .executeBlocking(
@@ -146,41 +140,40 @@ final class EnrolmentClient {
                 settings.hasCodeOf(enroller) ? settings.code() : null,
                 settings.data()),
             false)
-        .map(signed -> {
-          application = signed;
-          return signed.encode();
+        .map(EnrolmentApplication::encode);
+  }
+
+  /** Takes the answer to one of its applications. It never fails, because the next dial applies again. */
+  Future<?> answered(Bytes sent, Bytes bytes) {
+    if (state.applicant() == null) {
+      return Future.succeededFuture();
+    }
+    return FutureLoops.decode(() -> EnrolmentApplication.decode(sent))
+        .compose(application -> vertx
+            .executeBlocking(
+                () -> EnrolmentAnswer.decode(state.network(), application, bytes, identity::verify),
+                false)
+            .otherwise(failure -> EnrolmentAnswer.of(
+                Outcome.UNREACHED, "the answer is invalid: " + failure.getMessage()))
+            .compose(answer -> take(application, answer)))
+        .otherwise(failure -> {
+          report("it can't store its grant: " + failure.getMessage());
+          return null;
         });
   }
 
-  /** Takes an answer. It never fails, because the next dial repeats the application. */
-  Future<?> answered(Bytes bytes) {
-    EnrolmentApplication sent = application;
-    if (sent == null || state.applicant() == null) {
-      return Future.succeededFuture();
+  private Future<Void> take(EnrolmentApplication application, EnrolmentAnswer answer) {
+    if (answer.outcome() == Outcome.GRANTED) {
+      return accept(answer.content());
     }
-    return vertx
-        .executeBlocking(
-            () -> EnrolmentAnswer.decode(state.network(), sent, bytes, identity::verify), false)
-        .compose(answer -> {
-          if (answer.outcome() != Outcome.UNREACHED) {
-            refusal = answer.outcome() == Outcome.REFUSED
-                ? "its enroller has refused it: " + answer.reason()
-                : "";
-          }
-          switch (answer.outcome()) {
-            case GRANTED -> {
-              return accept(answer.content());
-            }
-            case REFUSED -> report(refusal);
-            case DEFERRED -> report("its enroller has deferred it: " + answer.reason());
-            case UNREACHED -> report("its enroller was not reached: " + answer.reason());
-          }
-          return Future.succeededFuture();
-        })
-        .otherwise(failure -> {
-          report("it can't verify or store the answer: " + failure.getMessage());
-          return null;
-        });
+    Policy policy = state.forHandshake().policy();
+    EnrollerEntry enroller = policy == null ? null : policy.enroller(application.enroller());
+    // The answer of a slow enroller may come after the grant of another.
+    if (enroller != null && state.applicant() != null) {
+      enrollers.answered(enroller, answer);
+      report(enrollers.problem());
+    }
+    return Future.succeededFuture();
   }
 
   private Future<Void> accept(Bytes grant) {

@@ -5,6 +5,7 @@ import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.EnrolmentApplication;
 import io.fencewire.policy.EnrolmentCode;
+import io.fencewire.policy.NameHolder;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -44,6 +45,14 @@ final class EnrolmentLedger {
   private final List<byte[]> unsaved = new ArrayList<>();
 
   private record Code(Bytes secret, String name, long expiresAt, boolean replaces) {}
+
+  /**
+   * A name that a code or the application gives to a device, and that is not granted yet.
+   *
+   * @param name the part after the prefix
+   * @param code the index of its code, or {@link #NO_CODE}
+   */
+  record Claim(PeerId device, String name, boolean replaces, long code) {}
 
   /** The ledger does not permit a grant. */
   static final class RefusalException extends Exception {
@@ -96,8 +105,9 @@ final class EnrolmentLedger {
         throw new IllegalArgumentException(
             "the name '" + enroller.prefix() + name + "' is given twice");
       }
-      if (!replaces && latestByName.containsKey(name)) {
-        throw new IllegalArgumentException(inUse(enroller, name));
+      String refusal = refusalOf(enroller, name, replaces);
+      if (refusal != null) {
+        throw new IllegalArgumentException(refusal);
       }
     }
     if (codes.size() + names.size() > EnrolmentCode.INDEX_MAX + 1) {
@@ -121,14 +131,17 @@ final class EnrolmentLedger {
     return created;
   }
 
-  private static String inUse(EnrollerEntry enroller, String name) {
-    return "the name '" + enroller.prefix() + name
-        + "' is in use; to give it to another device, order its replacement";
+  /** Why an earlier grant of a name forbids another; null if none does. */
+  private @Nullable String refusalOf(EnrollerEntry enroller, String name, boolean replaces) {
+    EnrolledNode latest = latestByName.get(name);
+    return latest == null
+        ? null
+        : new NameHolder(enroller.name(), enroller.stateOf(latest.grant().serial()), false)
+            .refusal(enroller, enroller.prefix() + name, replaces);
   }
 
-  /** Grants the name of an application's code. Only the holder of a code learns why that is refused. */
-  EnrolledNode redeem(EnrollerEntry enroller, EnrolmentApplication application, long wallMillis)
-      throws RefusalException {
+  /** The claim of an application's code. Only the holder of a code learns why that is refused. */
+  Claim claimOfCode(EnrolmentApplication application, long wallMillis) throws RefusalException {
     int index = application.codeIndex();
     Code code = index < codes.size() ? codes.get(index) : null;
     if (code == null
@@ -137,34 +150,45 @@ final class EnrolmentLedger {
             application.proof().toArray())) {
       throw new RefusalException("it has not made this code");
     }
-    if (usedCodes.get(index)) {
-      throw new RefusalException(
-          "another key has used this code. If this device has lost its key, order its replacement");
-    }
+    checkUnused(index);
     if (wallMillis >= code.expiresAt) {
       throw new RefusalException(
           "this code has expired at " + Instant.ofEpochMilli(code.expiresAt) + "; make another");
     }
-    return grant(enroller, application.device(), code.name, code.replaces, index);
+    return new Claim(application.device(), code.name, code.replaces, index);
   }
 
-  /** Grants a name that the application has approved. */
-  EnrolledNode approve(EnrollerEntry enroller, PeerId device, String member, boolean replaces)
+  private void checkUnused(int code) throws RefusalException {
+    if (usedCodes.get(code)) {
+      throw new RefusalException(
+          "another key has used this code. If this device has lost its key, order its replacement");
+    }
+  }
+
+  /** The claim to a name that the application has approved. */
+  static Claim claimOfApproval(
+      EnrollerEntry enroller, PeerId device, String member, boolean replaces)
       throws RefusalException {
     try {
-      return grant(enroller, device, enroller.suffixOf(member), replaces, NO_CODE);
+      return new Claim(device, enroller.suffixOf(member), replaces, NO_CODE);
     } catch (IllegalArgumentException wrong) {
       throw new RefusalException(String.valueOf(wrong.getMessage()));
     }
   }
 
-  private EnrolledNode grant(
-      EnrollerEntry enroller, PeerId device, String name, boolean replaces, long code)
-      throws RefusalException {
+  /** Grants a claim, unless a grant of this ledger forbids it. */
+  EnrolledNode grant(EnrollerEntry enroller, Claim claim) throws RefusalException {
+    PeerId device = claim.device;
+    String name = claim.name;
+    long code = claim.code;
+    if (code != NO_CODE) {
+      checkUnused((int) code); // another key may have claimed it too
+    }
     EnrolledNode latest = latestByName.get(name);
     int generation = latest == null ? 1 : latest.grant().generation() + 1;
-    if (latest != null && !replaces) {
-      throw new RefusalException(inUse(enroller, name));
+    String refusal = refusalOf(enroller, name, claim.replaces);
+    if (refusal != null) {
+      throw new RefusalException(refusal);
     }
     if (grants.size() >= enroller.serialMax() || generation > Issuer.GENERATION_MAX) {
       throw new RefusalException("it has reached its limit of " + enroller.serialMax()

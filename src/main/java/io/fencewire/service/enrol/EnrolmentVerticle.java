@@ -168,7 +168,7 @@ public final class EnrolmentVerticle extends VerticleBase {
         ? forward(step.applicant(), step.body())
         : step.body().size() == 0
             ? client.apply()
-            : client.answered(step.body()).map(Bytes.EMPTY);
+            : client.answered(step.sent(), step.body()).map(Bytes.EMPTY);
     reply.onComplete(
         bytes -> NodeBus.answer(message, new Document(bytes)),
         problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
@@ -189,7 +189,7 @@ public final class EnrolmentVerticle extends VerticleBase {
                       Buffer.buffer(body.toArray()),
                       new PeerRequestOptions().setTimeout(FORWARD_TIMEOUT).setIdempotent(true))
                   .recover(problem -> Future.failedFuture("no node of the role '" + entry.hostRole()
-                      + "' has answered for enroller '" + entry.name() + "'"
+                      + "' has answered for it"
                       + (problem instanceof PeerException failed ? ": " + failed.failure() : "")));
         })
         .map(answer -> answer.length() > EnrolmentMessage.BYTES_MAX

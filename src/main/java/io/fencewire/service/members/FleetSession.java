@@ -275,7 +275,7 @@ public final class FleetSession {
           : Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
       boolean mayBeEnrolled = node != null
           ? !policy.enrollers().isEmpty() && policy.entry(node).equals(MemberStatus.UNKNOWN)
-          : policy.enrollers().stream().anyMatch(one -> one.covers(name));
+          : !policy.enrollersOf(name).isEmpty();
       if (mayBeEnrolled) {
         open.add(name);
       } else if (node == null) {

@@ -402,7 +402,7 @@ public final class OwnerSession {
       return batch -> batch.author().equals(node);
     }
     String name = Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
-    if (policy.enrollers().stream().anyMatch(enroller -> enroller.covers(name))) {
+    if (!policy.enrollersOf(name).isEmpty()) {
       // A seal may have made its grant unknown.
       return batch -> {
         Issuer grant = batch.issuer();

@@ -6,6 +6,7 @@ import static io.fencewire.policy.PolicySamples.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.EnrollerEntry;
 import io.fencewire.policy.EnrolmentApplication;
@@ -56,16 +57,34 @@ class EnrolmentLedgerTest {
         .get(0);
   }
 
+  private static EnrolledNode redeem(
+      EnrolmentLedger ledger, EnrolmentApplication application, long wallMillis)
+      throws RefusalException {
+    return ledger.grant(NORTH, ledger.claimOfCode(application, wallMillis));
+  }
+
+  private void approve(PeerId device, String name) throws RefusalException {
+    ledger.grant(NORTH, EnrolmentLedger.claimOfApproval(NORTH, device, name, false));
+  }
+
+  @Test
+  void ofTwoKeysThatHaveClaimedOneCodeOnlyTheFirstGetsAGrant() throws RefusalException {
+    EnrolmentCode code = code("acme/a", true);
+    EnrolmentLedger.Claim late = ledger.claimOfCode(application(11, code), 0);
+    redeem(ledger, application(10, code), 0);
+    assertThatThrownBy(() -> ledger.grant(NORTH, late))
+        .hasMessageContaining("another key has used this code");
+  }
+
   @Test
   void aCodeEnrolsOneKeyAlsoAfterARestart() throws Exception {
     EnrolmentCode code = code("acme/a", false);
-    EnrolledNode first = ledger.redeem(NORTH, application(10, code), 0);
+    EnrolledNode first = redeem(ledger, application(10, code), 0);
     EnrolmentLedger restarted = restored(ledger.unsaved());
     assertThat(restarted.grantOf(first.identity())).isEqualTo(first);
-    assertThatThrownBy(() -> restarted.redeem(NORTH, application(11, code), 0))
+    assertThatThrownBy(() -> redeem(restarted, application(11, code), 0))
         .hasMessageContaining("another key has used this code");
-    assertThat(restored(ledger.unsaved().subList(0, 1))
-            .redeem(NORTH, application(11, code), 0)
+    assertThat(redeem(restored(ledger.unsaved().subList(0, 1)), application(11, code), 0)
             .grant())
         .isEqualTo(first.grant());
   }
@@ -75,19 +94,17 @@ class EnrolmentLedgerTest {
     EnrolmentApplication heard = application(10, code("acme/a", false));
     EnrolmentApplication replayed = new EnrolmentApplication(
         NORTH.key(), id(11), 0, heard.codeIndex(), heard.proof(), Bytes.EMPTY, Bytes.EMPTY);
-    assertThatThrownBy(() -> ledger.redeem(NORTH, replayed, 0))
-        .hasMessage("it has not made this code");
+    assertThatThrownBy(() -> redeem(ledger, replayed, 0)).hasMessage("it has not made this code");
   }
 
   @Test
   void aReplacementCodeGivesTheNextGenerationOnce() throws RefusalException {
-    ledger.approve(NORTH, id(10), "acme/a", false);
-    assertThatThrownBy(() -> ledger.approve(NORTH, id(11), "acme/a", false))
-        .hasMessageContaining("is in use");
+    approve(id(10), "acme/a");
+    assertThatThrownBy(() -> approve(id(11), "acme/a")).hasMessageContaining("is in use");
     EnrolmentCode code = code("acme/a", true);
-    assertThat(ledger.redeem(NORTH, application(11, code), 999).grant())
+    assertThat(redeem(ledger, application(11, code), 999).grant())
         .isEqualTo(new Issuer(NORTH.key(), 2, 2, "a"));
-    assertThatThrownBy(() -> ledger.redeem(NORTH, application(12, code), 999))
+    assertThatThrownBy(() -> redeem(ledger, application(12, code), 999))
         .hasMessageContaining("another key has used this code");
   }
 
@@ -101,8 +118,8 @@ class EnrolmentLedgerTest {
 
   @Test
   void aLedgerWithoutOneOfItsRecordsIsNotRead() throws RefusalException {
-    ledger.approve(NORTH, id(10), "acme/a", false);
-    ledger.approve(NORTH, id(11), "acme/b", false);
+    approve(id(10), "acme/a");
+    approve(id(11), "acme/b");
     assertThatThrownBy(() -> restored(ledger.unsaved().subList(1, 2)))
         .isInstanceOf(WireException.class);
   }
@@ -110,9 +127,9 @@ class EnrolmentLedgerTest {
   @Test
   void itGrantsAHundredThousandNamesAndNoMoreThanItsLimit() throws Exception {
     for (int device = 0; device < 100_000; device++) {
-      ledger.approve(NORTH, id(device), "acme/" + device, false);
+      approve(id(device), "acme/" + device);
     }
-    assertThatThrownBy(() -> ledger.approve(NORTH, id(-1), "acme/last", false))
+    assertThatThrownBy(() -> approve(id(-1), "acme/last"))
         .hasMessageContaining("limit of 100000 grants");
     assertThat(restored(ledger.unsaved()).grantsAfter(99_999))
         .containsExactly(

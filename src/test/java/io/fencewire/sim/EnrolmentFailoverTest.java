@@ -1,0 +1,194 @@
+package io.fencewire.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.CodeOptions;
+import io.fencewire.api.EnrolmentDecision;
+import io.fencewire.peer.MemberState;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Devices whose image names two enrollers with one prefix: the office's, and then the instance's. */
+@Tag("slow")
+class EnrolmentFailoverTest {
+  private static final String NAME = PresetOwner.PREFIX + "till";
+
+  @AutoClose
+  private final PresetScenario net = new PresetScenario(true);
+
+  private int addresses = 10;
+
+  private void startNetwork() {
+    net.fleet.hasEnrollers = true;
+    net.fleet.hasSpareEnroller = true;
+    net.start();
+  }
+
+  private void decide(PresetHost host, EnrolmentDecision decision) {
+    host.onApplication(application ->
+        application.peers.enroller().approveWith(request -> Future.succeededFuture(decision)));
+  }
+
+  private SimApplicant apply() {
+    SimApplicant device = PresetEnrollers.applicant(net.fleet, addresses++, NAME);
+    device.start();
+    return device;
+  }
+
+  private SimApplicant enrol() {
+    SimApplicant device = apply();
+    net.expectWithin(60, "it is connected", () -> device.hasConnected);
+    net.run(5);
+    return device;
+  }
+
+  private <T> Future<T> ended(Future<T> call) {
+    net.expectWithin(180, "the call ends", call::isComplete);
+    return call;
+  }
+
+  private Throwable refusalOf(SimApplicant device) {
+    net.run(1);
+    return ended(device.call(network -> network.membership().enrolled())).cause();
+  }
+
+  private void setState(MemberState state) {
+    assertThat(ended(Objects.requireNonNull(net.fleet.owner)
+                .onFleet(fleet -> fleet.setState(List.of(NAME), state)))
+            .cause())
+        .isNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource(PresetEnrollers.Fault.class)
+  void aDeviceEnrolsAtTheSecondIfTheFirstFailsAndNeitherGrantsANameOfTheOther(
+      PresetEnrollers.Fault fault) {
+    new PresetEnrollers(net.world).run(fault, 0);
+
+    assertThat(net.world.violation()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDeviceThatTheFirstRefusesOrDefersDoesNotAskTheSecond(boolean refuses) {
+    startNetwork();
+    decide(net.office, refuses ? EnrolmentDecision.refuse("no") : EnrolmentDecision.defer("wait"));
+    PresetEnrollers.approveAll(net.instance);
+
+    SimApplicant device = apply();
+    net.run(120);
+
+    assertThat(device.grant()).isNull();
+  }
+
+  @Test
+  void aDeviceThatTheSecondDefersReturnsToTheFirst() {
+    startNetwork();
+    decide(net.instance, EnrolmentDecision.defer("wait"));
+    net.office.kill(false);
+    SimApplicant device = apply();
+    net.run(90);
+    assertThat(ended(device.causes()).result().get("enrolment"))
+        .contains("enroller 'office' was not reached", "enroller 'spare' has deferred it: wait");
+
+    net.office.start();
+    net.run(5);
+    PresetEnrollers.approveAll(net.office);
+
+    net.expectWithin(90, "it is connected", () -> device.hasConnected);
+  }
+
+  @Test
+  void aDeviceWithACodeWaitsForTheEnrollerOfThatCodeAndNamesIt() {
+    startNetwork();
+    PresetEnrollers.approveAll(net.instance);
+    String code = net.call(
+            net.office,
+            application ->
+                application.peers.enroller().createCodes(List.of(NAME), new CodeOptions()))
+        .result()
+        .get(0);
+    net.office.kill(false);
+    SimApplicant device = PresetEnrollers.applicant(net.fleet, addresses++, NAME);
+    device.configuration.set("network.enrolCode", code);
+    device.start();
+    net.run(90);
+
+    assertThat(device.grant()).isNull();
+    assertThat(ended(device.causes()).result().get("enrolment"))
+        .contains("Its code works only at enroller 'office'");
+  }
+
+  @Test
+  void theSecondDoesNotGrantTheNameOfADeviceThatTheOwnerHasRemoved() {
+    startNetwork();
+    List.of(net.office, net.instance).forEach(PresetEnrollers::approveAll);
+    enrol().kill();
+    setState(MemberState.REMOVED);
+    net.office.kill(false);
+    net.run(700);
+
+    assertThat(refusalOf(apply())).hasMessageContaining("a device that the owner has removed");
+  }
+
+  @Test
+  void theSecondReplacesADeviceOfTheFirstOnlyWhenThatIsSuspended() {
+    startNetwork();
+    PresetEnrollers.approveAll(net.office);
+    decide(net.instance, EnrolmentDecision.replace(NAME));
+    enrol().kill();
+    net.office.kill(false);
+
+    SimApplicant replacement = apply();
+    assertThat(refusalOf(replacement))
+        .hasMessageContainingAll("a device of enroller 'office'", "suspend or remove");
+    setState(MemberState.SUSPENDED);
+    net.expectWithin(90, "it is connected", () -> replacement.hasConnected);
+  }
+
+  @Test
+  void aRemovedKeyCanNotUseAGrantOfTheFirstWhoseAnswerWasLost() {
+    startNetwork();
+    List.of(net.office, net.instance).forEach(PresetEnrollers::approveAll);
+    net.office.hangDisk(true);
+    SimApplicant device = enrol();
+    net.office.hangDisk(false);
+    net.run(5);
+    net.office.kill(false);
+    setState(MemberState.REMOVED);
+    net.office.start();
+    net.run(30);
+
+    device.forgetGrant();
+    device.start();
+
+    assertThat(refusalOf(device)).hasMessageContaining("the owner has removed this device");
+  }
+
+  @Test
+  void aRemovalThatIsRepeatedWhenTheFirstIsBackEndsItsUnusedGrantToo() {
+    startNetwork();
+    List.of(net.office, net.instance).forEach(PresetEnrollers::approveAll);
+    net.office.hangDisk(true);
+    enrol();
+    net.office.hangDisk(false);
+    net.run(5);
+    net.office.kill(false);
+    setState(MemberState.REMOVED);
+    net.office.start();
+    net.run(30);
+
+    setState(MemberState.REMOVED);
+
+    assertThat(Objects.requireNonNull(net.fleet.owner).policy().enrollersOf(NAME))
+        .hasSize(2)
+        .allMatch(enroller -> enroller.removed().has(1));
+  }
+}
