@@ -273,10 +273,13 @@ public final class PolicyEditor {
     return extension != null && extension.delegation() != null;
   }
 
+  private static String needsFormat3(String what) {
+    return what + " needs policy format 3; upgrade the network to that format first";
+  }
+
   private Delegation delegation(String what) {
     if (extension == null || extension.delegation() == null) {
-      throw new IllegalStateException(
-          what + " needs policy format 3; upgrade the network to that format first");
+      throw new IllegalStateException(needsFormat3(what));
     }
     return extension.delegation();
   }
@@ -391,7 +394,9 @@ public final class PolicyEditor {
   String role(String typed) {
     if (!roles.containsKey(normal(typed))) {
       throw new IllegalArgumentException(
-          "there is no role " + shown(typed) + "; known are " + roles.keySet());
+          normal(typed).equals(Policy.APPLICANT_ROLE) && !isDelegating()
+              ? needsFormat3("the role " + shown(typed))
+              : "there is no role " + shown(typed) + "; known are " + roles.keySet());
     }
     return normal(typed);
   }

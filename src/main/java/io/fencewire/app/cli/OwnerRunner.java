@@ -30,7 +30,14 @@ final class OwnerRunner {
 
   private static final List<Hint> HINTS = List.of(
       new Hint("force it|force the|with force", "--force", "to force it, add --force"),
-      new Hint("upgrade the network", "--owner", "to upgrade, run 'fencewire network upgrade'"),
+      new Hint(
+          "needs policy format 3",
+          "--owner",
+          "to upgrade, run 'fencewire network upgrade --format 3'"),
+      new Hint(
+          "upgrade the network(?! to that)",
+          "--owner",
+          "to upgrade, run 'fencewire network upgrade'"),
       new Hint("give it a read list", "--read", "add --read PATTERN, or --no-read"),
       new Hint("there is no role", "--role", "give --role one of them"),
       new Hint("list the held-back", "--owner", "to list them, run 'fencewire member held'"),

@@ -8,7 +8,6 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.FleetFixture;
 import io.fencewire.Node;
 import io.fencewire.Preset;
-import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.options.NodeSettings;
@@ -68,12 +67,9 @@ class EnrollerCommandTest {
               .err())
           .contains("needs policy format 3");
       assertThat(out(owner("network", "upgrade"))).contains("format 2");
-      fleet.until(
-          "the hubs share their lists",
-          () -> fleet.hubs.stream()
-              .map(hub -> await(hub.network().devices(new DeviceQuery())))
-              .allMatch(page ->
-                  page.isComplete() && page.toJson().getJsonArray("hubs").size() == 1));
+      assertThat(owner("member", "invite", "image", "--role", "applicant").err())
+          .contains("'applicant' needs policy format 3", "'fencewire network upgrade --format 3'")
+          .doesNotContain("'fencewire network upgrade'");
       assertThat(out(owner("network", "upgrade", "--format", "3"))).contains("format 3");
       String key = out(owner(
           "enroller",
