@@ -20,6 +20,9 @@ final class NoPeerReporter {
   /** A node should have a peer this long after its first chance to dial, or its last peer. */
   static final long TIMEOUT_NANOS = 10_000_000_000L;
 
+  /** An applicant's dial ends only when its peer has an answer from the enroller, or has given up. */
+  private static final long APPLICANT_TIMEOUT_NANOS = 30_000_000_000L;
+
   private static final int TOLD_MAX = 3;
 
   private final Map<DialTarget, String> failures = new LinkedHashMap<>();
@@ -34,6 +37,9 @@ final class NoPeerReporter {
   private boolean hasLostPeer;
   private boolean hasUnreachablePeer;
   private boolean hasFault;
+  private boolean isApplicant;
+  // The last address whose node has answered, and has not admitted this one.
+  private @Nullable DialTarget reached;
 
   /** A line for the log. */
   record Explanation(String text, boolean isWarning) {}
@@ -50,6 +56,9 @@ final class NoPeerReporter {
       hasUnreachablePeer = true;
       hasFault |= isRequired || !isAbsence(reason);
     }
+    if (reason == CloseReason.NOT_ADMITTED) {
+      reached = address;
+    }
     if (failures.containsKey(address) || failures.size() < TOLD_MAX) {
       failures.put(address, address + ": " + cause(reason, detail) + transportHint(reason));
     }
@@ -58,6 +67,11 @@ final class NoPeerReporter {
   /** The network is private, so all its nodes use TLS. */
   void setPrivate() {
     isPrivate = true;
+  }
+
+  /** Sets whether the node waits for its first grant. */
+  void setApplicant(boolean awaitsGrant) {
+    isApplicant = awaitsGrant;
   }
 
   /** A node that has had a peer uses the right transport. */
@@ -134,7 +148,7 @@ final class NoPeerReporter {
     }
     // A node that dials no peer, and whose inbound peers have left, is healthy.
     boolean isWell = peers > 0 || (hadPeers && failures.isEmpty());
-    if (isWell || now - start < TIMEOUT_NANOS) {
+    if (isWell || now - start < (isApplicant ? APPLICANT_TIMEOUT_NANOS : TIMEOUT_NANOS)) {
       return null;
     }
     // Two hubs that name each other don't start at the same moment.
@@ -155,6 +169,10 @@ final class NoPeerReporter {
   }
 
   private String describe() {
+    if (isApplicant && reached != null) {
+      return "no peer yet, because this node is not enrolled. It has reached " + reached
+          + ". Its health cause 'enrolment' says what its enrollers have answered; if none has, ask the owner whether its invitation is still valid";
+    }
     if (failures.isEmpty() && onLan.isEmpty()) {
       return "no peer yet, and no address to dial: set one in peers.bootstrap, or let others dial"
           + " this node";

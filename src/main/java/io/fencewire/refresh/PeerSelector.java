@@ -233,7 +233,9 @@ final class PeerSelector {
   }
 
   /** Why the node has no peer, if it is time to say so; null most of the time. */
-  NoPeerReporter.@Nullable Explanation explainNoPeer(boolean isAdmitted, long now) {
+  NoPeerReporter.@Nullable Explanation explainNoPeer(
+      boolean isAdmitted, boolean awaitsGrant, long now) {
+    noPeerReporter.setApplicant(awaitsGrant);
     return options.dialled() == 0 && !noPeerReporter.searchesLan()
         ? null
         : noPeerReporter.explain(

@@ -561,8 +561,10 @@ public final class RefreshVerticle extends VerticleBase {
 
   private void explainNoPeer() {
     PolicyState policy = bus.policy();
-    NoPeerReporter.Explanation why =
-        selector.explainNoPeer(policy == null || policy.status().isActive(), nanoTime.getAsLong());
+    NoPeerReporter.Explanation why = selector.explainNoPeer(
+        policy == null || policy.status().isActive(),
+        policy != null && policy.awaitsGrant(),
+        nanoTime.getAsLong());
     if (why != null) {
       LogLine.at(LOG, why.isWarning() ? Level.WARN : Level.INFO).log("{}: {}", node, why.text());
     }

@@ -34,6 +34,31 @@ class NoPeerReporterTest {
   }
 
   @Test
+  void anApplicantThatHasReachedAHubBlamesNeitherItsLanNorItsAdmission() {
+    isolation.setApplicant(true);
+    isolation.lanSearched(NoPeerReporter.describeLan(0, false, ""), false);
+    assertThat(explain(0, 0)).isNull();
+    assertThat(explain(0, NoPeerReporter.TIMEOUT_NANOS))
+        .as("its first dial may still wait for the enroller")
+        .isNull();
+
+    isolation.failed(OTHER, CloseReason.NOT_ADMITTED, "", true);
+
+    assertThat(explain(0, 3 * NoPeerReporter.TIMEOUT_NANOS))
+        .contains("this node is not enrolled", "has reached " + OTHER, "'enrolment'")
+        .doesNotContain("LAN", "only members");
+  }
+
+  @Test
+  void anApplicantThatReachesNoHubSaysWhy() {
+    isolation.setApplicant(true);
+    assertThat(explain(0, 0)).isNull();
+    isolation.failed(OTHER, CloseReason.DIAL_FAILED, "connection refused", true);
+
+    assertThat(explain(0, 3 * NoPeerReporter.TIMEOUT_NANOS)).endsWith("connection refused");
+  }
+
+  @Test
   void itIsSaidOnceAndInTimeAfterTheFirstChanceToDial() {
     assertThat(explain(0, 100)).isNull();
     assertThat(explain(0, 100 + NoPeerReporter.TIMEOUT_NANOS - 1)).isNull();
