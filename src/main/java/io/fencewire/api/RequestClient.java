@@ -16,6 +16,7 @@ import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -202,9 +203,17 @@ record RequestClient(
         + " timed out after " + timeout.toMillis() + " ms";
   }
 
-  private static PeerException failure(Call call, Failure failure, Bytes body) {
+  private PeerException failure(Call call, Failure failure, Bytes body) {
     String why =
         failure == Failure.TIMEOUT ? "" : new String(body.toArray(), StandardCharsets.UTF_8);
+    RefusalCause cause = RefusalCause.decode(failure, why);
+    if (failure == Failure.BUSY && cause != RefusalCause.HANDED_BACK) {
+      return new PeerException(
+          failure,
+          describe(call.peer) + " has not taken the request on '"
+              + TopicMessage.printable(call.topic) + "': "
+              + (why.isEmpty() ? "too many requests to it are in flight; retry later" : why));
+    }
     return new PeerException(
         failure,
         why.isEmpty()
@@ -213,14 +222,22 @@ record RequestClient(
               case NO_HANDLER ->
                 call.peer.brief() + " has no handler for '" + TopicMessage.printable(call.topic)
                     + "'";
-              case BUSY ->
-                "too many requests to " + call.peer.brief() + " are in flight; retry later";
               case UNSUPPORTED -> call.peer.brief() + " does not support requests";
               case TIMEOUT -> timedOut(call.topic, "peer " + call.peer.brief(), call.timeout);
               default -> "";
             }
             : why,
-        RefusalCause.decode(failure, why));
+        cause);
+  }
+
+  private String describe(PeerId peer) {
+    PolicyState policy = bus.policy();
+    String member = policy == null
+        ? ""
+        : policy.current().member(peer, policy.issuerOf(peer)).name();
+    return member.isEmpty()
+        ? "peer " + peer.brief()
+        : "member '" + member + "' (" + peer.brief() + ")";
   }
 
   /**

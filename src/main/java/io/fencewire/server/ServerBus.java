@@ -34,8 +34,6 @@ import io.fencewire.protocol.aleo.PendingBlockRequests;
 import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.DrainNotice;
-import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
@@ -554,9 +552,10 @@ final class ServerBus implements ServerPort {
 
   private static Reply refusal(long id, Throwable problem) {
     Failure failure = NodeBus.failure(problem);
-    return failure == Failure.BUSY && NodeBus.refusalCause(problem) == RefusalCause.HANDED_BACK
-        ? DrainNotice.handBack(id, failure)
-        : new Reply(id, failure, failure == Failure.REFUSED ? why(problem) : Bytes.EMPTY);
+    return new Reply(
+        id,
+        failure,
+        failure == Failure.REFUSED || failure == Failure.BUSY ? why(problem) : Bytes.EMPTY);
   }
 
   private DirectMessage.@Nullable Asked asked(ConnectionToken token, long id) {

@@ -11,6 +11,7 @@ import io.fencewire.bus.BusAddresses;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -66,6 +67,28 @@ class MemberRequestTest {
                 application.requestDoor(devices.get(i % devices.size()), Duration.ofSeconds(20)))
             .toList()));
     assertThat(all.cause()).isNull();
+  }
+
+  @Test
+  void aRefusalAtAHandlersLimitNamesTheMemberTheTopicAndTheLimit() {
+    net.office.handlesRequests = false;
+    PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+    net.start();
+    net.call(
+        net.office,
+        application -> application.peers.handle(
+            PresetOwner.OFFICE_TOPIC, 2, request -> Promise.<Buffer>promise().future()));
+
+    Future<CompositeFuture> all = net.call(
+        device,
+        application -> Future.all(IntStream.range(0, 3)
+            .mapToObj(i -> application.peers.requestMember(
+                "office", PresetOwner.OFFICE_TOPIC, Buffer.buffer()))
+            .toList()));
+
+    assertThat(all.cause())
+        .hasMessageContainingAll(
+            "BUSY", "member 'office'", "'stock'", "limit of 2 concurrent requests", "retry later");
   }
 
   @Test

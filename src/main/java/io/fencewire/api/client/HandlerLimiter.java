@@ -75,6 +75,7 @@ public final class HandlerLimiter {
 
   /** The text of a refusal. */
   public synchronized String whyFull() {
-    return "the handler is at its limit of " + permits + " concurrent requests";
+    return "the handler is at its limit of " + permits
+        + " concurrent requests; retry later, or register it with a higher limit";
   }
 }
