@@ -89,6 +89,18 @@ class MessageTraceTest {
   }
 
   @Test
+  void aNodeThatIsNoHubNamesTheHubsThatCanTrace() {
+    net.start();
+    JsonObject command = JsonObject.of("do", "trace", "pattern", "orders/*", "key", "A-1");
+
+    Future<JsonObject> reply =
+        net.call(net.office, application -> new JsonCommands(application.peers).execute(command));
+
+    assertThat(reply.cause())
+        .hasMessageContainingAll("only a hub can trace", "admin port", "'hub0'", "'hub1'");
+  }
+
+  @Test
   void aWaitingMessageNamesWhatItIsBehind() {
     net.start();
     net.fleet.hangingInstances.add(net.instance);

@@ -10,6 +10,7 @@ import io.fencewire.bus.message.DeviceMessage.FormerPeers;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.policy.MemberPatterns;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.devices.HubStanding.Phase;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a node that deals with the device list. A hub keeps the list here. Any other node reports to a hub, and passes its queries on. */
@@ -149,8 +151,9 @@ public final class DeviceVerticle extends VerticleBase {
     String verb = query.getString("do");
     boolean isOfEnroller = Set.of("lastGrant", "holders").contains(verb);
     if (!isOfEnroller && !Set.of("devices", "locate").contains(verb)) {
-      return Future.failedFuture(
-          "node '" + settings.node() + "' is no hub; ask the admin port of a hub");
+      return Future.failedFuture("node '" + settings.node() + "' is no hub, and only a hub can "
+          + (verb.equals("trace") ? "trace a message" : "change the device list")
+          + "; run the command on a hub's machine, or ask its admin port" + hubNames(query));
     }
     Buffer request =
         Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(query.toBuffer());
@@ -161,6 +164,23 @@ public final class DeviceVerticle extends VerticleBase {
                 .orElseThrow(() -> new IllegalStateException(
                     "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
                 .toJsonObject());
+  }
+
+  /** A sentence with the hubs that the asker may see; empty if there is none. */
+  private String hubNames(JsonObject query) {
+    PolicyState state = bus.policy();
+    if (state == null) {
+      return "";
+    }
+    MemberPatterns scope = DeviceSelector.scopeOf(query);
+    String names = hubs.hubsOfPolicy().stream()
+        .map(hub -> state.current().member(hub, state.issuerOf(hub)).name())
+        .filter(name -> !name.isEmpty() && (scope == null || scope.matches(name)))
+        .map(name -> "'" + name + "'")
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(", "));
+    return names.isEmpty() ? "" : ". The hubs are " + names;
   }
 
   private Future<Optional<Buffer>> inTurn(Buffer request, long millis) {
