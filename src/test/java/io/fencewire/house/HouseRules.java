@@ -314,7 +314,7 @@ final class HouseRules {
           CONNECTOR,
           "AcknowledgementQueue BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
               + " LossReporter MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
-      room("service.presence", "PeerIssuerClient PeerRecorder"),
+      room("service.presence", "PeerRecorder"),
       room(
           "service.devices",
           "AuthorCollector DeviceFile DeviceSettings DeviceFormatter DeviceListService DeviceQueryServer DeviceSelector DeviceSync HubFinder MemberLocator MessageTraceService StatusReporter TraceJudge"),
@@ -365,7 +365,7 @@ final class HouseRules {
       room(
           "bus",
           "CompletionQueue DiskExecutor DownloadActivity FileService FutureLoops LimitedExecutor ShortWriteExecutor"
-              + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls StreamBridge"
+              + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PeerIssuerClient PendingRemoteCalls StreamBridge"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets RequestForwarder JsonDeadlineInterceptor"
               + " RevocationRecorder RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry LocalCall LocalCallRegistry"

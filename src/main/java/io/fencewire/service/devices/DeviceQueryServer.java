@@ -3,6 +3,7 @@ package io.fencewire.service.devices;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.common.EnumNames;
@@ -26,7 +27,6 @@ import io.fencewire.service.devices.DeviceObservation.Dismissal;
 import io.fencewire.service.devices.DeviceObservation.Kind;
 import io.fencewire.service.devices.DeviceObservation.Route;
 import io.fencewire.service.devices.DeviceVerdict.Cause;
-import io.fencewire.service.presence.PeerIssuerClient;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -75,7 +75,7 @@ final class DeviceQueryServer {
   DeviceQueryServer(Vertx vertx, HubFinder finder, DeviceListService list, DiskJournal journal) {
     this.vertx = vertx;
     this.bus = finder.bus();
-    this.issuers = new PeerIssuerClient(bus, finder.network());
+    this.issuers = new PeerIssuerClient(bus, finder.network()::request);
     this.list = list;
     this.locator = new MemberLocator(vertx, list, judge -> formatter(judge, null, this::nameOf));
     this.traces = new MessageTraceService(

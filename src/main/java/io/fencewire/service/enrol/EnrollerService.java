@@ -5,6 +5,7 @@ import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
@@ -25,7 +26,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.enrol.EnrolmentLedger.Claim;
 import io.fencewire.service.enrol.EnrolmentLedger.RefusalException;
-import io.fencewire.service.presence.PeerIssuerClient;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -209,7 +209,7 @@ final class EnrollerService {
   private Future<Buffer> answer(PeerRequest request) {
     Bytes body = Bytes.wrap(request.body().getBytes());
     if (body.size() > 0 && request.body().getByte(0) != EnrolmentApplication.KIND) {
-      return new PeerIssuerClient(bus, network)
+      return new PeerIssuerClient(bus, network::request)
           .isOwner(request.from())
           .compose(isOwner ->
               isOwner ? listGrants(body) : Future.failedFuture("only the owner may ask for this"));

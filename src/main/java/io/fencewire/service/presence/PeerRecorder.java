@@ -3,6 +3,7 @@ package io.fencewire.service.presence;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.peer.ConnectionState;
@@ -181,7 +182,7 @@ public final class PeerRecorder {
   private Future<RecordedPeer> describe(PeerConnection connection) {
     PolicyState policy = bus.policy();
     PeerId peer = connection.peer();
-    return new PeerIssuerClient(bus, network)
+    return new PeerIssuerClient(bus, network::request)
         .issuerOf(peer)
         .map(issuer -> new RecordedPeer(
             connection,

@@ -1,8 +1,5 @@
-package io.fencewire.service.presence;
+package io.fencewire.bus;
 
-import io.fencewire.api.PeerNetwork;
-import io.fencewire.bus.FutureLoops;
-import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Policy;
@@ -15,8 +12,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Finds who a connected peer is. If another JVM of the node holds the connection, only its server knows the certificate. */
-public record PeerIssuerClient(NodeBus bus, PeerNetwork network) {
+public record PeerIssuerClient(NodeBus bus, Requester network) {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** Sends a request to a peer, and connects if that is needed. */
+  public interface Requester {
+    Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration timeout);
+  }
 
   /** The invitation key in the peer's certificate; empty if it has none. */
   public Future<Optional<Issuer>> issuerOf(PeerId peer) {
