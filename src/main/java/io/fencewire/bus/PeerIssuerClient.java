@@ -23,11 +23,19 @@ public record PeerIssuerClient(NodeBus bus, Requester network) {
   /** The invitation key in the peer's certificate; empty if it has none. */
   public Future<Optional<Issuer>> issuerOf(PeerId peer) {
     PolicyState policy = bus.policy();
-    if (policy == null || (!bus.isClustered() && policy.hasMet(peer))) {
-      return Future.succeededFuture(Optional.ofNullable(policy).map(state -> state.issuerOf(peer)));
+    return policy != null && !bus.isClustered() && policy.hasMet(peer)
+        ? Future.succeededFuture(Optional.ofNullable(policy.issuerOf(peer)))
+        : ofConnection(peer, TIMEOUT);
+  }
+
+  /** The same from the present connection, also if this JVM remembers an earlier one. */
+  public Future<Optional<Issuer>> ofConnection(PeerId peer, Duration timeout) {
+    PolicyState policy = bus.policy();
+    if (policy == null || peer.equals(policy.self().identity())) {
+      return Future.succeededFuture(Optional.ofNullable(policy).map(own -> own.issuerOf(peer)));
     }
     return network
-        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), TIMEOUT)
+        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), timeout)
         .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
   }
 

@@ -3,14 +3,12 @@ package io.fencewire.api.group;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.reader.ReaderBlockage;
-import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
-import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
@@ -21,12 +19,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Carries the requests and the status of groups on the event bus, within a node. */
 public final class GroupExchange {
+  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(5);
   private static final long FORWARD_MILLIS = 3_000;
   private static final Asked STATUS =
       new Asked(PeerId.of(new byte[PeerId.SIZE]), "status", 0, Bytes.EMPTY);
@@ -80,14 +80,8 @@ public final class GroupExchange {
 
   /** The invitation key of a peer. The server that holds the connection, in any JVM, knows the certificate. */
   static Future<Optional<Issuer>> issuerOf(NetworkPort network, PeerId peer) {
-    PolicyState state = network.bus().policy();
-    return state == null || peer.equals(state.self().identity())
-        ? Future.succeededFuture(Optional.ofNullable(state).map(own -> own.issuerOf(peer)))
-        : network
-            .network()
-            .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer())
-            .compose(
-                reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))));
+    return new PeerIssuerClient(network.bus(), network.network()::request)
+        .ofConnection(peer, ISSUER_TIMEOUT);
   }
 
   private static Future<JsonArray> askStatus(NodeBus bus, String address, long millis) {

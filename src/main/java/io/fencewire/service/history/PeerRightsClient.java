@@ -1,9 +1,8 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
@@ -11,11 +10,9 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds what a peer may read. The server that holds its connection, in any JVM, knows its certificate. */
 public final class PeerRightsClient {
   private final NodeBus bus;
-  private final PeerNetwork peers;
+  private final PeerIssuerClient issuers;
   // An outdated entry grants nothing extra: the peer has that certificate, and the present policy
   // judges it.
   private final Map<PeerId, PeerRights> known = new BoundedMap<>(PolicyState.NODES_MAX, true);
@@ -61,7 +58,7 @@ public final class PeerRightsClient {
 
   public PeerRightsClient(NodeBus bus, PeerNetwork peers) {
     this.bus = bus;
-    this.peers = peers;
+    this.issuers = new PeerIssuerClient(bus, peers::request);
   }
 
   private Authorizer authorizer() {
@@ -95,13 +92,8 @@ public final class PeerRightsClient {
     if (cached != null && !cached.scope().equals(ReadScope.NONE)) {
       return Future.succeededFuture(cached);
     }
-    return peers
-        .request(
-            peer,
-            DirectMessage.ISSUER_TOPIC,
-            Buffer.buffer(),
-            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
-        .compose(reply -> FutureLoops.decode(() -> Issuer.fromBytes(Bytes.wrap(reply.getBytes()))))
+    return issuers
+        .ofConnection(peer, Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
         .map(issuer -> {
           PeerRights found = of(peer, issuer.orElse(null));
           known.put(peer, found);
