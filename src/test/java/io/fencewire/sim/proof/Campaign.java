@@ -216,9 +216,14 @@ final class Campaign {
         if (once.violation() != null || seed % TWICE_EVERY != 0) {
           return once.violation();
         }
-        return once.equals(trial())
+        Trial again = trial();
+        return once.equals(again)
             ? null
-            : new Violation(DETERMINISM, 0, "two runs of this seed took different courses");
+            : new Violation(
+                DETERMINISM,
+                0,
+                "two runs of this seed took different courses"
+                    + (again.violation() == null ? "" : "; the second broke " + again.violation()));
       }
 
       private Trial trial() {
