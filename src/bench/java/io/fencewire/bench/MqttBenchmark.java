@@ -23,6 +23,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -62,7 +63,7 @@ public final class MqttBenchmark {
     this.messages = messages;
   }
 
-  /** Prints one line for each round. */
+  /** Prints one line for each round, and the median of the later half. The compiler needs the earlier one. */
   public static void main(String[] arguments) throws IOException {
     Path folder = Files.createTempDirectory(Path.of(arguments[0]), "mqtt");
     MqttBenchmark benchmark =
@@ -70,7 +71,7 @@ public final class MqttBenchmark {
     Process broker = benchmark.startBroker();
     Runtime.getRuntime().addShutdownHook(new Thread(broker::destroyForcibly));
     try {
-      benchmark.run(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 7);
+      benchmark.run(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 14);
     } finally {
       benchmark.vertx.close().await();
     }
@@ -137,6 +138,7 @@ public final class MqttBenchmark {
     vertx.timer(2_000).await(); // both subscribe meanwhile
     Future.all(subscriber.disconnect(), first.close()).await();
 
+    List<Double> ratios = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
       fill("plain/");
       RateMeter plain = new RateMeter();
@@ -160,7 +162,11 @@ public final class MqttBenchmark {
       System.out.printf(
           "round %d: plain subscriber %.0f, bridge %.0f messages a second; ratio %.2f%n",
           round, baseline, rate, rate / baseline);
+      ratios.add(rate / baseline);
     }
+    List<Double> warm = ratios.stream().skip(rounds / 2).sorted().toList();
+    System.out.printf(
+        "the median ratio of the last %d rounds is %.2f%n", warm.size(), warm.get(warm.size() / 2));
   }
 
   private MqttClient client(String id) {
