@@ -111,7 +111,8 @@ final class BrokerConnector {
           isFlapping()
               ? "the broker " + bridge.options().broker()
                   + " keeps closing the connection of client " + clientId
-                  + "; if another bridge uses that broker, give it another client id"
+                  + "; another bridge may use that id. Run one bridge for each broker, in one JVM of its node."
+                  + " Only if a second bridge has other routes, give it another client id"
               : "no connection to the broker " + bridge.options().broker() + ": " + reason);
     }
   }

@@ -36,7 +36,7 @@ public final class MqttBridge {
    * bridge keeps trying, and the node's health has the cause {@link #HEALTH_CAUSE} while something is wrong.
    *
    * @return fails with an {@link IllegalStateException} if the node has no {@code storage.directory}, if another bridge of the node
-   *     has this client id, or if vertx-mqtt is missing
+   *     in this JVM has this client id, or if vertx-mqtt is missing
    */
   public static Future<MqttBridge> start(PeerNetwork network, MqttBridgeOptions options) {
     if (network == null
