@@ -301,7 +301,10 @@ public final class GossipVerticle extends VerticleBase {
       gossip
           .replication()
           .openBacklogs(journal.options(), files.getOrDefault(BacklogRegistry.FILE, List.of()));
-      gossip.replication().copies().open(files.getOrDefault(CopyFile.NAME, List.of()));
+      gossip
+          .replication()
+          .copies()
+          .open(files.getOrDefault(CopyFile.NAME, List.of()), inventory.discarded());
       gossip.replication().store().resumes().open(files.getOrDefault(ResumeFile.NAME, List.of()));
       RevocationLedger ledger = gossip.replication().store().revocations();
       ledger.open(

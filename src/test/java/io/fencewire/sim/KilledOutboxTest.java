@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A device is killed after its outbox has freed messages, and before it has saved its first acknowledgements. */
+/** A device is killed before it has saved which of its messages have copies. */
 @Tag("slow")
 class KilledOutboxTest {
 
-  @ParameterizedTest(name = "seed {0}, power cut: {1}")
-  @CsvSource({"1, false", "2, true", "3, false"})
-  void itReportsNoLossOfWhatTheHubsHave(long seed, boolean isPowerCut) {
+  @ParameterizedTest(name = "seed {0}, power cut: {1}, then offline for {2} s")
+  @CsvSource({"1, false, 0", "2, true, 0", "3, false, 0", "4, true, 58"})
+  void itReportsNoLossOfWhatTheHubsHave(long seed, boolean isPowerCut, int offlineSeconds) {
     try (PresetScenario net = new PresetScenario(true, PresetFleet.ADDRESSES, seed)) {
       PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
       net.start(host ->
@@ -39,11 +39,39 @@ class KilledOutboxTest {
               record.batch().log().equals(net.fleet.ledger.accepted.get(0).id().log())
                   && record.batch().first() == 1);
 
+      net.hubs.forEach(hub -> net.cut(device, hub, true));
       device.start();
+      net.run(offlineSeconds);
+      net.hubs.forEach(hub -> net.cut(device, hub, false));
       net.run(90);
       assertThat(lostCount(net, device)).isZero();
       assertThat(net.call(device, application -> application.peers.flush()).cause())
           .isNull();
+    }
+  }
+
+  @ParameterizedTest(name = "it had a link: {0}, {1} starts")
+  @CsvSource({"false, 1", "false, 3", "true, 1", "true, 3"})
+  void whatHasExpiredWhileItWasDownIsLostUnlessAHubHasIt(boolean hadLink, int starts) {
+    try (PresetScenario net = new PresetScenario(true)) {
+      PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
+      device.configuration.set("storage.maxAge", "2m");
+      net.start(host -> {});
+      net.hubs.forEach(hub -> net.cut(device, hub, !hadLink));
+      publish(net, device, 3);
+      net.run(2);
+      for (int i = 0; i < starts; i++) {
+        device.kill(false);
+        net.run(300);
+        device.start();
+        net.run(2);
+      }
+
+      net.hubs.forEach(hub -> net.cut(device, hub, false));
+      net.run(90);
+      assertThat(lostCount(net, device)).isEqualTo(hadLink ? 0 : 3);
+      assertThat(net.call(device, application -> application.peers.flush()).succeeded())
+          .isEqualTo(hadLink);
     }
   }
 

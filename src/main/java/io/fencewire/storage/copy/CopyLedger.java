@@ -13,6 +13,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.journal.BatchStore.OwnMessages;
 import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.replica.IncrementalFile;
 import io.fencewire.storage.replica.LocalStore;
@@ -121,13 +122,21 @@ final class CopyLedger {
     return log.equals(logs.get(log.id));
   }
 
-  /** Takes over the own logs of the directory, and what was saved of their copies. */
-  void open(List<OwnLogCopies> saved, @Nullable Map<String, Long> savedFileLosses) {
+  /**
+   * Takes over the own logs of the directory, and what was saved of their copies. After a crash,
+   * only {@code discarded} may tell of the messages that have expired while the node was down.
+   */
+  void open(
+      List<OwnLogCopies> saved,
+      @Nullable Map<String, Long> savedFileLosses,
+      List<OwnMessages> discarded) {
     expectsCopies = true;
+    Set<LogId> discardedLogs = discarded.stream().map(OwnMessages::log).collect(Collectors.toSet());
     int evictedLogs = 0;
     for (int i = saved.size() - 1; i >= 0; i--) {
       OwnLogCopies log = saved.get(i);
       if (store.signedLog(log.id) != null
+          || discardedLogs.contains(log.id)
           || hasOwnContent(log)
           || (!CopyPolicy.uncopied(log).isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
         logs.put(log.id, log);
@@ -138,6 +147,15 @@ final class CopyLedger {
       if (store.isOwn(index)) {
         OwnLogCopies log = obtain(index);
         log.tracked.addAll(store.messages(log.id).minus(log.abandoned));
+      }
+    }
+    for (OwnMessages own : discarded) {
+      OwnLogCopies log = obtain(own.log(), own.topic(), own.lastBatch());
+      RangeSet unsaved = own.numbers().minus(log.abandoned).minus(log.tracked);
+      if (!unsaved.isEmpty()) {
+        log.tracked.addAll(unsaved);
+        isDirty = true;
+        save.soon(); // the next start may find no trace of them
       }
     }
     fileLosses.putAll(
@@ -178,8 +196,11 @@ final class CopyLedger {
   }
 
   private OwnLogCopies obtain(LogIndex index) {
-    OwnLogCopies log =
-        logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
+    return obtain(index.id(), index.topic().name, index.highest());
+  }
+
+  private OwnLogCopies obtain(LogId id, String topic, long lastBatch) {
+    OwnLogCopies log = logs.computeIfAbsent(id, none -> new OwnLogCopies(id, topic));
     CopyPolicy.Protection protection = store.backlogs().outboxOf(log.topic) != null
         ? CopyPolicy.Protection.OUTBOX
         : store.backlogs().refuses(log.topic)
@@ -190,7 +211,7 @@ final class CopyLedger {
       log.tracked.removeAll(log.tracked.minus(held(log)).minus(CopyPolicy.uncopied(log)));
     }
     log.protection = protection;
-    log.lastBatch = Math.max(log.lastBatch, index.highest());
+    log.lastBatch = Math.max(log.lastBatch, lastBatch);
     return log;
   }
 
@@ -634,6 +655,9 @@ final class CopyLedger {
   }
 
   private void recordLoss(OwnLogCopies log, RangeSet lost) {
+    if (log.lost.isEmpty() && store.disk() != null) {
+      save.soon(); // a crash may cost later losses of this log, but the next flush still fails
+    }
     log.lost.addAll(lost);
     lostCount += lost.count();
     file.needsWhole(); // without it a flush would succeed, after a rollback or a restore

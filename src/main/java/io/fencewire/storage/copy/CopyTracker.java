@@ -97,8 +97,8 @@ public final class CopyTracker {
     return client.diagnose(quorum, logs);
   }
 
-  /** Takes over the own logs of the directory, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
-  public void open(List<byte[]> parts) {
+  /** Takes over the own logs of the directory, also what the start has discarded of them, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
+  public void open(List<byte[]> parts, List<BatchStore.OwnMessages> discarded) {
     openedAtMillis = clock.now();
     CopyFile saved = new CopyFile(List.of(), null);
     try {
@@ -107,7 +107,9 @@ public final class CopyTracker {
       port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
     }
     ledger.open(
-        saved.logs.stream().filter(log -> log.id.author().equals(self)).toList(), saved.fileLosses);
+        saved.logs.stream().filter(log -> log.id.author().equals(self)).toList(),
+        saved.fileLosses,
+        discarded);
   }
 
   @Nullable

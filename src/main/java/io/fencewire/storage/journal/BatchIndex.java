@@ -494,6 +494,14 @@ final class BatchIndex {
     return log.batches(1, LogLocations.NUMBER_MAX, kinds);
   }
 
+  synchronized List<BatchStore.OwnMessages> ownMessages() {
+    return logs.values().stream()
+        .filter(log -> log.id.author().equals(self))
+        .map(log -> new BatchStore.OwnMessages(
+            log.id, log.topic, batches(log, kind -> true).last(), log.messages(false)))
+        .toList();
+  }
+
   synchronized List<LogLocations> logs() {
     return List.copyOf(logs.values());
   }

@@ -86,13 +86,21 @@ public interface BatchStore {
    */
   record LostEnd(LogId log, String topic, long time, long number, long nextMessage) {}
 
+  /** Some messages of a log of this node, and the number of the log's last batch. */
+  record OwnMessages(LogId log, String topic, long lastBatch, RangeSet numbers) {}
+
   /**
    * What the directory held at the start.
    *
    * @param store a random number that names the directory. Never 0
+   * @param discarded what the start itself has evicted, or has found expired
    */
   record Inventory(
-      long store, List<LogSummary> logs, List<RefusedBatch> refused, List<LostEnd> lost) {}
+      long store,
+      List<LogSummary> logs,
+      List<RefusedBatch> refused,
+      List<LostEnd> lost,
+      List<OwnMessages> discarded) {}
 
   /** Consecutive batches that are void under the policy, and the numbers of their messages. */
   record VoidRange(String topic, LogRange batches, LogRange messages) {

@@ -54,6 +54,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final SegmentStore store;
   private final BatchIndex index;
   private final BatchReader reader;
+  private final List<OwnMessages> discardedAtStart;
   private final ReadMonitor reads;
   private final VoidBatchSweeper sweeper;
   private final JournalWriter writer;
@@ -115,6 +116,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     reader = new BatchReader(store);
     sweeper = new VoidBatchSweeper(store, reader);
     reader.expire();
+    discardedAtStart = new StartupReader(store).discardedOf(store.takeOwnAtStart());
     scrubber = new SegmentScrubber(store);
     reads = new ReadMonitor(store.context.nanoTime());
     writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
@@ -392,7 +394,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   @Override
   public Inventory inventory() throws IOException {
-    return new StartupReader(store).inventory(reader);
+    return new StartupReader(store).inventory(reader, discardedAtStart);
   }
 
   /** Reads the newest live batches, up to slightly more than this many bytes. */

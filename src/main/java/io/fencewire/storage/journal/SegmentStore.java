@@ -63,6 +63,7 @@ final class SegmentStore {
   final SegmentRewriter rewriter;
   final LogEndStore ends;
   private final boolean hadMixedAtStart;
+  private List<BatchStore.OwnMessages> ownAtStart = List.of();
 
   /** Whether a batch was written since the last eviction. The record of a topic's use evicts nothing. */
   volatile boolean hasGrown = true;
@@ -131,8 +132,16 @@ final class SegmentStore {
           disk,
           foreign);
     }
+    ownAtStart = index.ownMessages();
     tidyAtStart();
     saveState();
+  }
+
+  /** The own messages that the start has found, before it evicted any. Only the first call gets them. */
+  List<BatchStore.OwnMessages> takeOwnAtStart() {
+    List<BatchStore.OwnMessages> found = ownAtStart;
+    ownAtStart = List.of();
+    return found;
   }
 
   /** A limit may have been lowered by mistake. The small surplus of an open segment is normal. */

@@ -6,6 +6,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
+import io.fencewire.storage.journal.BatchStore.OwnMessages;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
@@ -28,7 +29,19 @@ final class StartupReader {
     this.index = store.index;
   }
 
-  Inventory inventory(BatchReader reader) throws IOException {
+  /** Those of these messages that have left the index since. */
+  List<OwnMessages> discardedOf(List<OwnMessages> before) {
+    return before.stream()
+        .map(own -> new OwnMessages(
+            own.log(),
+            own.topic(),
+            own.lastBatch(),
+            own.numbers().minus(index.messages(own.log(), false))))
+        .filter(own -> !own.numbers().isEmpty())
+        .toList();
+  }
+
+  Inventory inventory(BatchReader reader, List<OwnMessages> discarded) throws IOException {
     index.takeRemoved(); // no other node knows of these batches
     index.takeVoided();
     List<LogSummary> logs = new ArrayList<>();
@@ -41,7 +54,7 @@ final class StartupReader {
     store.saveEnds();
 
     return new Inventory(
-        store.state.id(), logs, store.state.refused(), store.recovery.unprovenEnds());
+        store.state.id(), logs, store.state.refused(), store.recovery.unprovenEnds(), discarded);
   }
 
   /** Null if the log has no batch left. */

@@ -286,7 +286,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 5);
     List<LogRange> saved = List.of(new LogRange(log.id, 1, 2));
     Answers.take(log, HUB, 7, new LogAck(true, false, saved, saved));
-    engine.copies().open(List.of(Answers.encode(List.of(log))));
+    engine.copies().open(List.of(Answers.encode(List.of(log))), List.of());
     pass(20_000);
     if (hubReturns) {
       engine.connected(ADDRESS, true);
@@ -388,7 +388,7 @@ class CopyTrackerTest {
               false);
       finished.add(log);
     }
-    engine.copies().open(List.of(Answers.encode(finished)));
+    engine.copies().open(List.of(Answers.encode(finished)), List.of());
     engine.connected(ADDRESS, true);
     engine.copies().client().sawStore(HUB);
     pass(1);
@@ -493,7 +493,7 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1, 5);
     log.lost.add(1, 2);
-    engine.copies().open(List.of(Answers.encode(List.of(log))));
+    engine.copies().open(List.of(Answers.encode(List.of(log))), List.of());
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("3 to 5 of 'orders'");
     assertThat(engine.copies().lostCount()).isEqualTo(3);
@@ -505,7 +505,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 5);
     LogRange revoked = new LogRange(log.id, 3, 5);
     engine.store().revocations().add(List.of(new VoidRange("orders", revoked, revoked)));
-    engine.copies().open(List.of(Answers.encode(List.of(log))));
+    engine.copies().open(List.of(Answers.encode(List.of(log))), List.of());
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("1 to 2 of 'orders'");
   }
@@ -623,7 +623,7 @@ class CopyTrackerTest {
         new ContentIndex.ContentFacts(
             ContentIndex.ContentState.UNVERIFIED, Set.of(ContentIndex.ContentMark.PUBLISHED)));
 
-    engine.copies().open(List.of(new CopyFile(List.of(saved), null).encode()));
+    engine.copies().open(List.of(new CopyFile(List.of(saved), null).encode()), List.of());
 
     assertThat(engine.copies().copiesOf(new MessageId(saved.id, 2)).isUncopied())
         .isTrue();

@@ -52,7 +52,8 @@ class EarlierRunsTest {
   @BeforeEach
   void receiveTheThirdRun() {
     engine.open(
-        Fakes.of(BatchStore.class), new BatchStore.Inventory(5, List.of(), List.of(), List.of()));
+        Fakes.of(BatchStore.class),
+        new BatchStore.Inventory(5, List.of(), List.of(), List.of(), List.of()));
     engine.connected(new ReplicaAddress(DEVICE, ""), true);
     receive(THIRD, 1);
   }

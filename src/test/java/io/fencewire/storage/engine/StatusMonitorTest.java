@@ -83,7 +83,8 @@ class StatusMonitorTest {
 
   private void list(int logs, int batches) {
     engine.open(
-        fake(BatchStore.class), new BatchStore.Inventory(5, List.of(), List.of(), List.of()));
+        fake(BatchStore.class),
+        new BatchStore.Inventory(5, List.of(), List.of(), List.of(), List.of()));
     engine.connected(new ReplicaAddress(HUB, ""), true);
     engine.run();
     List<CatalogEntry> entries = IntStream.range(0, logs)

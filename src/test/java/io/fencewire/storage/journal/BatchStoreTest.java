@@ -223,7 +223,7 @@ class BatchStoreTest {
     store.pass(1_000);
     store.cutPower();
     assertThat(store.journal.inventory())
-        .isEqualTo(new Inventory(id, List.of(), List.of(refused), List.of()));
+        .isEqualTo(new Inventory(id, List.of(), List.of(refused), List.of(), List.of()));
     assertThat(store.journal.floor(log(1))).isEqualTo(20_000);
     assertThat(store.journal.floor(log(3))).isEqualTo(9);
     store.journal.delete("topic 1");
