@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KilledOutboxTest {
 
   @ParameterizedTest(name = "seed {0}, power cut: {1}, then offline for {2} s")
-  @CsvSource({"1, false, 0", "2, true, 0", "3, false, 0", "4, true, 58"})
+  @CsvSource({"1, false, 0", "2, true, 0", "3, false, 0", "4, true, 58", "5, false, 300"})
   void itReportsNoLossOfWhatTheHubsHave(long seed, boolean isPowerCut, int offlineSeconds) {
     try (PresetScenario net = new PresetScenario(true, PresetFleet.ADDRESSES, seed)) {
       PresetHost device = net.add(PresetHost.Kind.DEVICE, null);

@@ -131,12 +131,13 @@ final class CopyLedger {
       @Nullable Map<String, Long> savedFileLosses,
       List<OwnMessages> discarded) {
     expectsCopies = true;
-    Set<LogId> discardedLogs = discarded.stream().map(OwnMessages::log).collect(Collectors.toSet());
+    Map<LogId, RangeSet> discardedByLog =
+        discarded.stream().collect(Collectors.toMap(OwnMessages::log, OwnMessages::numbers));
     int evictedLogs = 0;
     for (int i = saved.size() - 1; i >= 0; i--) {
       OwnLogCopies log = saved.get(i);
       if (store.signedLog(log.id) != null
-          || discardedLogs.contains(log.id)
+          || discardedByLog.containsKey(log.id)
           || hasOwnContent(log)
           || (!CopyPolicy.uncopied(log).isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
         logs.put(log.id, log);
@@ -167,6 +168,9 @@ final class CopyLedger {
       if (!lost.isEmpty() && !mayHaveUnsavedCopies(log)) {
         recordLoss(log, lost);
       } else if (!lost.isEmpty()) {
+        if (freesOnlyCopied(log)) {
+          log.freedBeforeCrash = lost.minus(discardedByLog.getOrDefault(log.id, new RangeSet()));
+        }
         evicted(log.id);
       }
       update(log);
@@ -177,7 +181,11 @@ final class CopyLedger {
 
   /** An outbox or a refusing rule frees a message for its copy, even if the crash came before any acknowledgement was saved. */
   private boolean mayHaveUnsavedCopies(OwnLogCopies log) {
-    return !stores.isEmpty() || log.isInOutbox() || store.backlogs().refuses(log.topic);
+    return !stores.isEmpty() || freesOnlyCopied(log);
+  }
+
+  private boolean freesOnlyCopied(OwnLogCopies log) {
+    return log.isInOutbox() || store.backlogs().refuses(log.topic);
   }
 
   /** A crash may have lost the latest marks of files. Release 5 had none, and named their holders elsewhere. */
@@ -246,6 +254,12 @@ final class CopyLedger {
     }
     if (takeDetails(log, peer, copy, ack)) {
       copiesLost(log, peer);
+    }
+    if (!log.freedBeforeCrash.isEmpty()
+        && (CopyPolicy.counts(log, copy) || log.isNamed(peer, copy))) {
+      log.evicted.removeAll(log.freedBeforeCrash); // their grace period begins now
+      log.freedBeforeCrash = new RangeSet();
+      evicted(log.id);
     }
   }
 
@@ -616,7 +630,8 @@ final class CopyLedger {
       RangeSet evicted = log.tracked.minus(held(log));
       file.changed(log);
       log.lost.removeAll(log.files.minus(evicted)); // the same content was published again
-      RangeSet unsafe = evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
+      RangeSet unsafe =
+          evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost).minus(log.freedBeforeCrash);
       RangeSet lost = unsafe.intersect(log.evicted);
       log.evicted = evicted;
       if (unsafe.minus(lost).isEmpty()) {

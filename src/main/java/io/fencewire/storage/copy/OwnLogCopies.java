@@ -58,6 +58,9 @@ final class OwnLogCopies {
   /** What had left this node at the last check: the message, or its content. */
   RangeSet evicted = new RangeSet();
 
+  /** What an outbox or a refusing rule had freed before a crash cost its acknowledgements. It is no loss until a replica has been asked. */
+  RangeSet freedBeforeCrash = new RangeSet();
+
   /** What was logged as evicted without a copy. */
   final RangeSet lost = new RangeSet();
 
