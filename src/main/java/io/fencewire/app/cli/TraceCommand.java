@@ -128,7 +128,7 @@ public final class TraceCommand implements Callable<Integer> {
     return lines.stream().map(TerminalFormat::line).collect(Collectors.joining("\n  "))
         + (device == null
             ? ""
-            : "\nNo hub that has answered has it, so it may be in the outbox of "
+            : "\nNo hub that has answered has it. Unless it was deleted there, it is in the outbox of "
                 + DevicesCommand.explain(device));
   }
 }

@@ -199,7 +199,8 @@ final class TraceJudge {
         state("discarded", "it was a dead letter, and an operator has discarded it");
       case GAP ->
         state(
-            "skipped", "the group has passed it as a gap, because no hub could supply it in time");
+            "skipped",
+            "the group has passed it as a gap, because it was deleted, or did not arrive in time");
       case BEFORE_START ->
         state(
             "unknown",

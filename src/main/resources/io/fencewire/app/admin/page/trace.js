@@ -38,7 +38,7 @@ function describe(message) {
     element('p', message.id, 'faint'),
     scroll,
     ...message.problems.map(problem => element('p', problem, 'error')),
-    element('p', message.device ? `No hub that has answered has it, so it may be in its author's outbox. ${message.device.summary}` : ''));
+    element('p', message.device ? `No hub that has answered has it. Unless it was deleted there, it is in its author's outbox. ${message.device.summary}` : ''));
   return made;
 }
 
