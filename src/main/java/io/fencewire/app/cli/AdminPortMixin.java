@@ -24,6 +24,9 @@ import picocli.CommandLine.Spec;
 
 /** Options shared by the commands that use a running node: its address and the output format. */
 final class AdminPortMixin {
+  /** The node reports the timeout of a wait for copies or content itself, with its cause. That may take this long. */
+  static final Duration GRACE = Duration.ofSeconds(10);
+
   private static final String DATA = "--data";
   private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);

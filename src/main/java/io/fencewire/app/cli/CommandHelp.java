@@ -26,7 +26,7 @@ final class CommandHelp {
         devices, trace                      Who is silent; where a message is
         file                                Publish, fetch and list files
         topic, reader, group, table         Stored data and its consumers
-        rule, drain                         What retention waits for; drain a hub
+        rule, flush, drain                  What waits for copies; drain a hub
         peer, connect, disconnect, ban      Connections
         log, flight                         Log levels and flight records
         token                               Limited rights for scripts and web pages
@@ -84,6 +84,8 @@ final class CommandHelp {
       group seek shipping start
       rule list
       table list --json
+      flush --data gateway --timeout 5m
+      flush --data gateway --accept-loss
       drain --data hub --timeout 1h
       drain --data hub --cancel
       peer list --data hub-1

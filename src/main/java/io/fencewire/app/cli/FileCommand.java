@@ -5,7 +5,6 @@ import static io.fencewire.app.cli.ListFormatter.cell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -30,9 +29,6 @@ public final class FileCommand {
   /** In place of a path, it means standard input or output. */
   static final String STANDARD_STREAM = "-";
 
-  /** The node reports a timeout itself, with its cause. */
-  private static final Duration GRACE = Duration.ofSeconds(10);
-
   private static final int PAGE = 4_000;
   private static final int HASH_DIGITS = 12;
   private static final List<String> HEAD =
@@ -50,7 +46,7 @@ public final class FileCommand {
   }
 
   AdminClient client() throws IOException {
-    return admin.client(GRACE);
+    return admin.client(AdminPortMixin.GRACE);
   }
 
   /** A route with these parameters, and with {@code --timeout} as the node's timeout. */

@@ -34,9 +34,6 @@ import picocli.CommandLine.Parameters;
     preprocessor = HeaderMixin.ShortFormExpander.class,
     mixinStandardHelpOptions = true)
 public final class PublishCommand implements Callable<Integer> {
-  /** The node reports the timeout itself, with the number of copies. */
-  private static final Duration GRACE = Duration.ofSeconds(10);
-
   @Mixin
   private final AdminPortMixin admin;
 
@@ -110,8 +107,9 @@ public final class PublishCommand implements Callable<Integer> {
     if (waits) {
       item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
     }
-    JsonObject result =
-        join.isGiven() ? publishFromHere(item) : publishAtNode(item, waits ? GRACE : Duration.ZERO);
+    JsonObject result = join.isGiven()
+        ? publishFromHere(item)
+        : publishAtNode(item, waits ? AdminPortMixin.GRACE : Duration.ZERO);
     admin.print(result, answer -> answer.getString("id"));
     copies.noteShortfall("message", result, admin.line().getErr());
     return 0;

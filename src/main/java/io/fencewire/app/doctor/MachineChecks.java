@@ -46,7 +46,7 @@ public final class MachineChecks {
       "backlog",
           "Start the reader or the hub that the rule waits for. 'fencewire rule list' names it.",
       "loss",
-          "Check the node's retention rules and storage.maxAge, which also delete unsent messages. Then call flush with acceptLoss.",
+          "Check the node's retention rules and storage.maxAge, which also delete unsent messages. Then run 'fencewire flush --accept-loss', or let the application flush with acceptLoss.",
       "bridge", "Start the node that consumes the bridged address.",
       "certificate",
           "Renew the files of admin.certificateFile and admin.keyFile. The node loads them without a restart.",
