@@ -94,7 +94,7 @@ public final class DeviceQuery {
     return this;
   }
 
-  /** Selects only the devices that are silent, have a filling outbox, or are degraded. */
+  /** Selects only the devices that are silent, have a filling outbox or a name conflict, or are degraded. */
   public DeviceQuery setProblemsOnly(boolean isProblemsOnly) {
     json.put("problems", isProblemsOnly);
     return this;

@@ -37,6 +37,11 @@ public final class DeviceStatus {
     return DeviceState.valueOf(json.getString("state").toUpperCase(Locale.ROOT));
   }
 
+  /** Whether another enrolled device has its name too. The owner should remove one of them by its identity. */
+  public boolean hasNameConflict() {
+    return json.getBoolean("hasNameConflict");
+  }
+
   /** Its route, or why it has left, in a sentence or two for people. */
   public String summary() {
     return json.getString("summary");

@@ -3,10 +3,16 @@ package io.fencewire.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.CodeOptions;
+import io.fencewire.api.DeviceQuery;
+import io.fencewire.api.DeviceStatus;
 import io.fencewire.api.EnrolmentDecision;
+import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberState;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -42,8 +48,18 @@ class EnrolmentFailoverTest {
     return device;
   }
 
+  private SimApplicant applyAt(String enroller) {
+    SimApplicant device = PresetEnrollers.applicant(net.fleet, addresses++, NAME);
+    device.configuration.set("network.enrollers", enroller);
+    device.start();
+    return device;
+  }
+
   private SimApplicant enrol() {
-    SimApplicant device = apply();
+    return connected(apply());
+  }
+
+  private SimApplicant connected(SimApplicant device) {
     net.expectWithin(60, "it is connected", () -> device.hasConnected);
     net.run(5);
     return device;
@@ -60,10 +76,20 @@ class EnrolmentFailoverTest {
   }
 
   private void setState(MemberState state) {
+    setState(NAME, state);
+  }
+
+  private void setState(String member, MemberState state) {
     assertThat(ended(Objects.requireNonNull(net.fleet.owner)
-                .onFleet(fleet -> fleet.setState(List.of(NAME), state)))
+                .onFleet(fleet -> fleet.setState(List.of(member), state)))
             .cause())
         .isNull();
+  }
+
+  private List<DeviceStatus> devices(PresetHost hub, DeviceQuery query) {
+    return net.call(hub, application -> application.peers.devices(query.setMembers(NAME)))
+        .result()
+        .devices();
   }
 
   @ParameterizedTest
@@ -190,5 +216,56 @@ class EnrolmentFailoverTest {
     assertThat(Objects.requireNonNull(net.fleet.owner).policy().enrollersOf(NAME))
         .hasSize(2)
         .allMatch(enroller -> enroller.removed().has(1));
+  }
+
+  @Test
+  void twoKeysThatGetOneNameAtOnceAreProblemsUntilTheOwnerRemovesOne() {
+    startNetwork();
+    Map<PresetHost, Promise<EnrolmentDecision>> asked = new LinkedHashMap<>();
+    for (PresetHost host : List.of(net.office, net.instance)) {
+      host.onApplication(application -> application
+          .peers
+          .enroller()
+          .approveWith(
+              request -> asked.computeIfAbsent(host, same -> Promise.promise()).future()));
+    }
+    net.run(1);
+    SimApplicant kept = applyAt(PresetOwner.ENROLLER);
+    SimApplicant removed = applyAt(PresetOwner.SPARE_ENROLLER);
+    net.expectWithin(5, "both callbacks are asked", () -> asked.size() == 2);
+    asked.forEach((host, decision) ->
+        host.onApplication(application -> decision.complete(EnrolmentDecision.approve(NAME))));
+    List.of(kept, removed).forEach(this::connected);
+    String other = removed.identity.peerId().toString();
+
+    for (PresetHost hub : net.hubs) {
+      assertThat(devices(hub, new DeviceQuery().setProblemsOnly(true)))
+          .hasSize(2)
+          .allMatch(DeviceStatus::hasNameConflict)
+          .anyMatch(device ->
+              device.toJson().getString("advice").contains("fencewire member remove " + other));
+    }
+    setState(other, MemberState.REMOVED);
+    net.run(15);
+
+    for (PresetHost hub : net.hubs) {
+      assertThat(devices(hub, new DeviceQuery().setProblemsOnly(true))).isEmpty();
+      assertThat(devices(hub, new DeviceQuery()))
+          .singleElement()
+          .matches(device -> device.identity().orElseThrow().equals(kept.identity.peerId()))
+          .matches(device -> device.state() == DeviceState.ONLINE);
+    }
+  }
+
+  @Test
+  void anOrderedReplacementIsNoNameConflict() {
+    startNetwork();
+    decide(net.office, EnrolmentDecision.replace(NAME));
+    enrol();
+    enrol();
+
+    assertThat(devices(net.hubs.get(0), new DeviceQuery()))
+        .hasSize(2)
+        .noneMatch(DeviceStatus::hasNameConflict);
   }
 }

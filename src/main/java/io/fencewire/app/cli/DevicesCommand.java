@@ -65,7 +65,8 @@ public final class DevicesCommand implements Callable<Integer> {
 
   @Option(
       names = "--problems",
-      description = "Only devices that are silent, have a filling outbox, or are degraded.")
+      description =
+          "Only devices that are silent, have a filling outbox or a name conflict, or are degraded.")
   private boolean problems;
 
   @Option(
@@ -195,6 +196,10 @@ public final class DevicesCommand implements Callable<Integer> {
           + ". Use --all, or --after "
           + devices.getJsonObject(devices.size() - 1).getString("cursor"));
     }
+    if (counts.getLong("name_conflict") > 0) {
+      lines.add(
+          "In a name conflict, two enrolled devices have one name. Remove one by its identity, which 'fencewire devices NAME' shows.");
+    }
     lines.addAll(hubProblems(page));
     return String.join("\n", lines).strip();
   }
@@ -225,7 +230,9 @@ public final class DevicesCommand implements Callable<Integer> {
         cell(device, "name"),
         peer == null ? ListFormatter.NONE : PeerId.parse(peer).brief(),
         cell(device, "role"),
-        device.getString("state") + (device.getBoolean("isSuspended") ? ", suspended" : ""),
+        device.getString("state")
+            + (device.getBoolean("isSuspended") ? ", suspended" : "")
+            + (device.getBoolean("hasNameConflict") ? ", name conflict" : ""),
         route == null || !Set.of("online", "behind_gateway").contains(device.getString("state"))
             ? ListFormatter.NONE
             : (route.getJsonObject("via") == null ? "" : label(route.getJsonObject("via")) + " > ")

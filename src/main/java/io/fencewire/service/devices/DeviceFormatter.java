@@ -54,6 +54,7 @@ final class DeviceFormatter {
         .put("role", member.role().isEmpty() ? null : member.role())
         .put("state", EnumNames.of(one.state()))
         .put("isSuspended", member.state() == MemberState.SUSPENDED)
+        .put("hasNameConflict", one.hasNameConflict())
         .put("lastSeen", isSeen ? time(one.seenAt()) : null)
         .put("route", route == null ? null : route(route))
         .put("left", route == null || one.hasRoute() || route.isOpen() ? null : left(route))
@@ -222,6 +223,10 @@ final class DeviceFormatter {
 
   /** What to check; null if nothing is wrong. */
   private @Nullable String advice(DeviceVerdict one) {
+    if (one.hasNameConflict()) {
+      return "Another enrolled device has this name too, and both have its rights. Remove one by its identity, because the name stands for both."
+          + " To remove this one, run 'fencewire member remove " + one.device() + "'.";
+    }
     DeviceObservation last = one.route();
     return switch (one.member().state() == MemberState.SUSPENDED ? Cause.SUSPENDED : one.cause()) {
       case SUSPENDED -> "The owner has suspended it, so no node admits it.";

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the state of each device at one moment. Immutable, so it may run on any thread. */
@@ -101,9 +103,12 @@ final class DeviceJudge {
   List<DeviceVerdict> list(List<List<DeviceObservation>> rows) {
     List<DeviceVerdict> listed = new ArrayList<>();
     Set<String> seen = new HashSet<>();
+    Set<String> repeated = new HashSet<>();
     for (List<DeviceObservation> row : rows) {
       DeviceVerdict verdict = judge(row);
-      seen.add(verdict.member().name());
+      if (!seen.add(verdict.member().name())) {
+        repeated.add(verdict.member().name());
+      }
       if (isListed(row, verdict)) {
         listed.add(verdict);
       }
@@ -126,10 +131,42 @@ final class DeviceJudge {
             NEVER,
             NEVER,
             null,
-            null));
+            null,
+            false));
       }
     }
+    Set<PeerId> rivals = nameConflicts(listed, repeated);
+    listed.replaceAll(one -> rivals.contains(one.device()) ? one.withNameConflict() : one);
     return listed;
+  }
+
+  /** The enrolled devices that hold one of these names together with another. Nodes of a shared invitation are meant to. */
+  private static Set<PeerId> nameConflicts(List<DeviceVerdict> devices, Set<String> names) {
+    return devices.stream()
+        .filter(one -> names.contains(one.member().name()) && one.member().isActive())
+        .filter(one -> one.issuer() != null && one.issuer().isNamed())
+        .collect(Collectors.groupingBy(one -> one.member().name()))
+        .values()
+        .stream()
+        .map(DeviceJudge::withoutReplaced)
+        .filter(holders -> holders.size() > 1)
+        .flatMap(List::stream)
+        .map(DeviceVerdict::device)
+        .collect(Collectors.toSet());
+  }
+
+  /** The nodes of one name, without those that an active device of the same enroller has replaced. */
+  static List<DeviceVerdict> withoutReplaced(List<DeviceVerdict> nodes) {
+    Map<PeerId, Integer> generations = new HashMap<>();
+    nodes.stream()
+        .filter(one -> one.member().isActive())
+        .flatMap(one -> Stream.ofNullable(one.issuer()))
+        .forEach(grant -> generations.merge(grant.key(), grant.generation(), Math::max));
+    return nodes.stream()
+        .filter(one -> one.issuer() == null
+            || one.issuer().generation()
+                >= generations.getOrDefault(one.issuer().key(), 0))
+        .toList();
   }
 
   boolean isListed(List<DeviceObservation> row, DeviceVerdict verdict) {
@@ -252,7 +289,8 @@ final class DeviceJudge {
         until(route),
         seenAt,
         message,
-        report);
+        report,
+        false);
   }
 
   private Cause withoutRoute(@Nullable DeviceObservation last, long heardAt, long seenAt) {

@@ -331,7 +331,9 @@ final class DeviceQueryServer {
   private @Nullable JsonObject describe(PeerId device) {
     List<DeviceObservation> row = list.registry().row(device);
     DeviceJudge judge = list.judge();
-    return row.isEmpty() ? null : formatter(judge, null, this::nameOf).json(judge.judge(row));
+    return row.isEmpty()
+        ? null
+        : formatter(judge, null, this::nameOf).json(locator.judgeAmongItsName(judge, row));
   }
 
   private String nameOf(PeerId node) {

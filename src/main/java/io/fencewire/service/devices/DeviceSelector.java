@@ -140,7 +140,7 @@ final class DeviceSelector {
         .put("hubs", formatter.hubs());
   }
 
-  /** How many devices have each state, a filling outbox, and degraded health. */
+  /** How many devices have each state, a filling outbox, degraded health, and a name conflict. */
   static Map<String, Long> counts(List<DeviceVerdict> devices) {
     Map<DeviceState, Long> byState = devices.stream()
         .collect(Collectors.groupingBy(DeviceVerdict::state, Collectors.counting()));
@@ -151,6 +151,8 @@ final class DeviceSelector {
         "outbox_filling",
         devices.stream().filter(DeviceVerdict::isOutboxFilling).count());
     counts.put("degraded", devices.stream().filter(DeviceVerdict::isDegraded).count());
+    counts.put(
+        "name_conflict", devices.stream().filter(DeviceVerdict::hasNameConflict).count());
     return counts;
   }
 
@@ -161,6 +163,7 @@ final class DeviceSelector {
         && (role.isEmpty() || role.equals(one.member().role()))
         && (!isProblemsOnly
             || one.state() == DeviceState.SILENT
+            || one.hasNameConflict()
             || one.isOutboxFilling()
             || one.isDegraded())
         && (device.isEmpty()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param route the open route, or else the one that explains the state; null if there never was one
  * @param routeUntil until when that route is known to have lasted
  * @param seenAt {@link #NEVER} if no hub has seen it
+ * @param hasNameConflict whether another enrolled device holds its name too. Only {@link DeviceJudge#list} finds that
  */
 record DeviceVerdict(
     PeerId device,
@@ -24,7 +25,8 @@ record DeviceVerdict(
     long routeUntil,
     long seenAt,
     @Nullable DeviceObservation message,
-    @Nullable DeviceObservation reported) {
+    @Nullable DeviceObservation reported,
+    boolean hasNameConflict) {
   static final long NEVER = Long.MIN_VALUE;
 
   /** Why a device has its state. */
@@ -61,6 +63,21 @@ record DeviceVerdict(
     }
   }
 
+  DeviceVerdict withNameConflict() {
+    return new DeviceVerdict(
+        device,
+        issuer,
+        member,
+        cause,
+        isLasting,
+        route,
+        routeUntil,
+        seenAt,
+        message,
+        reported,
+        true);
+  }
+
   DeviceState state() {
     return cause.state;
   }
@@ -87,7 +104,7 @@ record DeviceVerdict(
 
   /** The lower it is, the sooner an operator should look. */
   int rank() {
-    if (state() == DeviceState.SILENT) {
+    if (state() == DeviceState.SILENT || hasNameConflict) {
       return 0;
     }
     if (isOutboxFilling() || isDegraded()) {

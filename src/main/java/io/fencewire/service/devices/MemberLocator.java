@@ -15,10 +15,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -72,7 +70,7 @@ final class MemberLocator {
         throw new IllegalStateException("this hub is still copying the policy or the device list");
       }
       Set<PeerId> nodes = new LinkedHashSet<>(Set.of(applicant));
-      policy.enrollersOf(member).forEach(other -> nodes.addAll(devicesOf(other, member)));
+      nodes.addAll(enrolledAs(policy, member));
       Set<NameHolder> holders = new LinkedHashSet<>();
       for (PeerId node : nodes) {
         for (DeviceObservation one : list.registry().row(node)) {
@@ -95,6 +93,32 @@ final class MemberLocator {
                   one.isApplicant()))
               .toList()));
     });
+  }
+
+  /** Judges a row together with the other enrolled devices of its name, as the list does. */
+  DeviceVerdict judgeAmongItsName(DeviceJudge judge, List<DeviceObservation> row) {
+    DeviceVerdict alone = judge.judge(row);
+    Policy policy = judge.policy().policy();
+    List<PeerId> named =
+        policy == null ? List.of() : enrolledAs(policy, alone.member().name());
+    return named.size() < 2 || named.size() > SHARING_MAX
+        ? alone
+        : judge
+            .list(named.stream()
+                .map(list.registry()::row)
+                .filter(one -> !one.isEmpty())
+                .toList())
+            .stream()
+            .filter(one -> one.device().equals(alone.device()))
+            .findFirst()
+            .orElse(alone);
+  }
+
+  private List<PeerId> enrolledAs(Policy policy, String member) {
+    return policy.enrollersOf(member).stream()
+        .flatMap(enroller -> devicesOf(enroller, member).stream())
+        .distinct()
+        .toList();
   }
 
   private Set<PeerId> devicesOf(EnrollerEntry enroller, String member) {
@@ -141,25 +165,17 @@ final class MemberLocator {
       DeviceVerdict one = judge.judge(row);
       return one.isLasting() && judge.isListed(row, one);
     });
-    List<DeviceVerdict> all = rows.stream().map(judge::judge).toList();
-    Map<PeerId, Integer> generations = new HashMap<>();
-    all.stream()
-        .filter(one -> one.member().isActive())
-        .flatMap(one -> Stream.ofNullable(one.issuer()))
-        .forEach(grant -> generations.merge(grant.key(), grant.generation(), Math::max));
-    List<DeviceVerdict> nodes = all.stream()
-        .filter(one -> one.issuer() == null
-            || one.issuer().generation()
-                >= generations.getOrDefault(one.issuer().key(), 0))
-        .filter(one -> !hasLasting || one.isLasting() || sendsNoReports(one, judge.now()))
-        .filter(one ->
-            one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
-        .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
-            .thenComparing(DeviceVerdict::isLasting)
-            .thenComparingLong(DeviceVerdict::seenAt)
-            .reversed())
-        .limit(NODES_MAX)
-        .toList();
+    List<DeviceVerdict> nodes =
+        DeviceJudge.withoutReplaced(rows.stream().map(judge::judge).toList()).stream()
+            .filter(one -> !hasLasting || one.isLasting() || sendsNoReports(one, judge.now()))
+            .filter(one ->
+                one.member().name().equals(member) && one.member().state() != MemberState.REMOVED)
+            .sorted(Comparator.comparing(DeviceVerdict::hasRoute)
+                .thenComparing(DeviceVerdict::isLasting)
+                .thenComparingLong(DeviceVerdict::seenAt)
+                .reversed())
+            .limit(NODES_MAX)
+            .toList();
     if (nodes.isEmpty()) {
       List<PeerId> announced = entries.stream()
           .filter(entry -> !entry.isInvitation() && entry.member().isActive())

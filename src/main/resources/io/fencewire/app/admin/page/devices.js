@@ -19,7 +19,7 @@ const TILES = {
 
 const label = node => node.name ?? node.peer?.slice(0, 8) ?? '(hidden)';
 const ago = time => time ? `${words.span(time.seconds)} ago` : '–';
-const stateOf = device => device.state.replace('_', ' ') + (device.isSuspended ? ', suspended' : '');
+const stateOf = device => device.state.replace('_', ' ') + (device.isSuspended ? ', suspended' : '') + (device.hasNameConflict ? ', name conflict' : '');
 const hasRoute = device => device.state === 'online' || device.state === 'behind_gateway';
 const route = device => !hasRoute(device) ? '–' : (device.route.via ? `${label(device.route.via)} → ` : '') + label(device.route.hub);
 const outbox = report => report?.outboxPercent === null || !report ? '–' : `${report.outboxPercent} %`;
@@ -114,7 +114,7 @@ export class Devices {
       const { cells } = made.get(key);
       const { report } = device;
       name(cells[0], label(device));
-      badge(cells[1], stateOf(device), TONES[device.state] ?? 'plain');
+      badge(cells[1], stateOf(device), device.hasNameConflict ? 'bad' : TONES[device.state] ?? 'plain');
       set(cells[2], device.state === 'online' ? 'now' : ago(device.lastSeen));
       badge(cells[3], outbox(report), report?.outboxPercent >= OUTBOX_WARNING ? 'bad' : 'plain');
       name(cells[4], health(report));
