@@ -78,7 +78,7 @@ public final class Membership {
    * Completes with this node's {@link #status} when it has stored its grant, or for any other member when it is first admitted.
    * That status is not active if the node knows that the owner has shut it out since.
    *
-   * @return fails with a {@link NotEnrolledException} if the enroller refuses. The node keeps applying, so you may call it again
+   * @return fails with a {@link NotEnrolledException} if an enroller refuses, or if all are full. The node keeps applying, so you may call it again
    */
   public Future<MemberStatus> enrolled() {
     return bus.call(() -> FutureLoops.repeat(() -> {

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-/** The node has no name yet, or its enroller has refused it. See {@link Membership#enrolled}. */
+/** The node has no name yet, or its enrollers have refused it or are full. See {@link Membership#enrolled}. */
 public final class NotEnrolledException extends IllegalStateException implements FencewireFailure {
   private static final long serialVersionUID = 1;
 

@@ -27,7 +27,9 @@ public record EnrolmentAnswer(Outcome outcome, Bytes content) {
     /** The enroller's application will decide later. */
     DEFERRED,
     /** The enroller runs, but has a fault. The device may ask another. */
-    UNAVAILABLE
+    UNAVAILABLE,
+    /** The enroller has reached its limit of grants. The device may ask another. */
+    FULL
   }
 
   /** One without a grant. A long reason is cut. */

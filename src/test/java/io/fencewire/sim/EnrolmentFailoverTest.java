@@ -268,4 +268,29 @@ class EnrolmentFailoverTest {
         .hasSize(2)
         .noneMatch(DeviceStatus::hasNameConflict);
   }
+
+  @Test
+  void aDeviceAsksTheSecondIfTheFirstIsFullAndSaysSoIfBothAre() {
+    net.fleet.grantsMax = 1;
+    startNetwork();
+    List.of(net.office, net.instance).forEach(PresetEnrollers::approveAll);
+    SimApplicant first = enrol();
+    SimApplicant second = PresetEnrollers.applicant(net.fleet, addresses++, NAME + 2);
+    second.start();
+    net.run(1);
+    assertThat(ended(second.call(network -> network.membership().enrolled())).cause())
+        .isNull();
+
+    SimApplicant third = PresetEnrollers.applicant(net.fleet, addresses++, NAME + 3);
+    third.start();
+    assertThat(refusalOf(third))
+        .hasMessageContainingAll(
+            "all its enrollers are full", "'office' is full", "'spare' is full", "limit of 1");
+    assertThat(ended(third.causes()).result().get("enrolment"))
+        .contains("all its enrollers are full");
+
+    first.forgetGrant();
+    first.start();
+    net.expectWithin(60, "the full enroller repeats a grant", () -> first.grant() != null);
+  }
 }

@@ -48,6 +48,9 @@ final class PresetFleet {
   /** Whether the only instance then runs a second enroller with the office's prefix. */
   boolean hasSpareEnroller;
 
+  /** The limit of the grants of each of those two. */
+  int grantsMax = PresetOwner.SERIAL_MAX;
+
   /** The heap of each node. With a tiny one, a few batches fill the budget for unverified ones. */
   long heapBytes = SimJvm.HEAP_BYTES;
 

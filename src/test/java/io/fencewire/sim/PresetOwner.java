@@ -127,7 +127,7 @@ final class PresetOwner {
               2,
               SERIAL_MAX)
           .enrollers()
-          .add(ENROLLER_KEY.peerId(), ENROLLER, "applied", "office", PREFIX, 2, SERIAL_MAX);
+          .add(ENROLLER_KEY.peerId(), ENROLLER, "applied", "office", PREFIX, 2, fleet.grantsMax);
     }
     if (fleet.hasSpareEnroller) {
       draft
@@ -139,7 +139,7 @@ final class PresetOwner {
               "instance",
               PREFIX,
               2,
-              SERIAL_MAX);
+              fleet.grantsMax);
     }
     members.stream()
         .filter(host -> !isEnrolled(host))

@@ -22,6 +22,10 @@ final class EnrollerSelector {
   private final Set<String> skipped = new HashSet<>();
   // The last answer of each, in words.
   private final Map<String, String> answers = new LinkedHashMap<>();
+  // The names of those whose last answer was that they are full.
+  private final Set<String> full = new HashSet<>();
+  // The names of those that are open to this device.
+  private List<String> names = List.of();
   private String refusal = "";
 
   EnrollerSelector(EnrolmentSettings settings) {
@@ -32,7 +36,7 @@ final class EnrollerSelector {
   @Nullable
   EnrollerEntry choose(Policy policy) {
     List<EnrollerEntry> open = settings.candidates(policy);
-    List<String> names = open.stream().map(EnrollerEntry::name).toList();
+    names = open.stream().map(EnrollerEntry::name).toList();
     answers.keySet().retainAll(names);
     if (skipped.containsAll(names)) {
       skipped.clear();
@@ -52,6 +56,11 @@ final class EnrollerSelector {
   void answered(EnrollerEntry enroller, EnrolmentAnswer answer) {
     String name = enroller.name();
     String text = "enroller '" + name + "' " + verb(answer.outcome()) + ": " + answer.reason();
+    if (answer.outcome() == Outcome.FULL) {
+      full.add(name);
+    } else {
+      full.remove(name);
+    }
     if (answer.outcome() == Outcome.REFUSED || answer.outcome() == Outcome.DEFERRED) {
       refusal = answer.outcome() == Outcome.REFUSED ? text : "";
       answers.keySet().removeIf(other -> !other.equals(name) && !skipped.contains(other));
@@ -59,8 +68,9 @@ final class EnrollerSelector {
     } else {
       skipped.add(name);
       if (settings.hasCodeOf(enroller)) {
-        text += ". Its code works only at enroller '" + name
-            + "', so bring that one back, or give this node a code of another";
+        text += ". Its code works only at enroller '" + name + "', so "
+            + (full.contains(name) ? "" : "bring that one back, or ")
+            + "give this node a code of another";
       }
     }
     answers.put(name, text);
@@ -70,19 +80,25 @@ final class EnrollerSelector {
     return switch (outcome) {
       case UNREACHED -> "was not reached";
       case UNAVAILABLE -> "can't decide now";
+      case FULL -> "is full";
       case DEFERRED -> "has deferred it";
       case REFUSED -> "has refused it";
       case GRANTED -> throw new IllegalArgumentException("a grant ends the applications");
     };
   }
 
-  /** What its enrollers have last answered. */
-  String problem() {
-    return String.join("; ", answers.values());
+  private boolean areAllFull() {
+    return !names.isEmpty() && full.containsAll(names);
   }
 
-  /** The reason, if the last decision was a refusal; else empty. */
+  /** What its enrollers have last answered. */
+  String problem() {
+    return (areAllFull() ? "all its enrollers are full, so it needs another: " : "")
+        + String.join("; ", answers.values());
+  }
+
+  /** The reason, if the last decision was a refusal or if all are full; else empty. */
   String refusal() {
-    return refusal;
+    return areAllFull() ? problem() : refusal;
   }
 }

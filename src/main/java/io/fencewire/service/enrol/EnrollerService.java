@@ -193,17 +193,37 @@ final class EnrollerService {
     }
     // The hubs may forget a removed device, and then only the policy has its serial.
     compareWithLedger("the policy has", entry.removed().last());
-    String why = entry.isRetired()
-        ? "the owner has retired it. Take network.enrollerKey out of this node's configuration"
-        : state.denial(Right.HANDLE, entry.topic()) != null
-            ? "only an active node of the role '" + entry.hostRole() + "' may answer for it"
-            : !defect.isEmpty()
-                ? defect
-                : isAudited()
-                    ? ""
-                    : "it has yet to compare its ledger with the hubs' device list: "
-                        + auditProblem;
-    return why.isEmpty() ? "" : "enroller '" + entry.name() + "' can't enrol, because " + why;
+    String why;
+    if (entry.isRetired()) {
+      why = "the owner has retired it. Take network.enrollerKey out of this node's configuration";
+    } else if (state.denial(Right.HANDLE, entry.topic()) != null) {
+      why = "only an active node of the role '" + entry.hostRole() + "' may answer for it";
+    } else if (!defect.isEmpty()) {
+      why = defect;
+    } else if (isFull()) {
+      why = limitReached() + ". Retire it, and add another enroller";
+    } else if (!isAudited()) {
+      why = "it has yet to compare its ledger with the hubs' device list: " + auditProblem;
+    } else {
+      return "";
+    }
+    return "enroller '" + entry.name() + "' can't enrol, because " + why;
+  }
+
+  private boolean isFull() {
+    EnrollerEntry entry = entry();
+    return entry != null && ledger.isFull(entry);
+  }
+
+  private String limitReached() {
+    return "it has reached its limit of " + ledger.serials() + " grants";
+  }
+
+  /** The answer while it has an {@link #obstacle}. */
+  private Future<EnrolmentAnswer> declined() {
+    return isFull()
+        ? Future.succeededFuture(EnrolmentAnswer.of(Outcome.FULL, limitReached()))
+        : unavailable(obstacle());
   }
 
   private Future<Buffer> answer(PeerRequest request) {
@@ -257,8 +277,9 @@ final class EnrollerService {
       // Its first answer may have been lost, and another enroller may have granted since.
       return unlessHeld(earlier.identity(), earlier.grant().name(), true, () -> granted(earlier));
     }
-    if (!obstacle().isEmpty()) {
-      return unavailable(obstacle());
+    // The holder of a used or expired code learns that from a full enroller too.
+    if (!obstacle().isEmpty() && !(application.hasCode() && isFull())) {
+      return declined();
     }
     if (application.hasCode()) {
       return grant(() -> ledger.claimOfCode(
@@ -344,7 +365,7 @@ final class EnrollerService {
 
   private Future<EnrolmentAnswer> grantNow(Claim claim) {
     if (!obstacle().isEmpty()) { // it may have come while the callback or a hub was asked
-      return unavailable(obstacle());
+      return declined();
     }
     EnrollerEntry entry = Objects.requireNonNull(entry());
     try {

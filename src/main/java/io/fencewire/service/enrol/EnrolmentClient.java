@@ -67,7 +67,7 @@ final class EnrolmentClient {
     return state.applicant() == null ? exclusion : "this node is not enrolled: " + problem;
   }
 
-  /** The reason, if the last decision of an enroller was a refusal; else empty. */
+  /** The reason, if the last decision of an enroller was a refusal or if all are full; else empty. */
   String refusal() {
     return state.applicant() == null ? "" : enrollers.refusal();
   }

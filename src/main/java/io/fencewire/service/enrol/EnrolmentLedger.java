@@ -73,6 +73,11 @@ final class EnrolmentLedger {
     return grants.size();
   }
 
+  /** Whether it has used all serials that the policy permits. */
+  boolean isFull(EnrollerEntry enroller) {
+    return grants.size() >= enroller.serialMax();
+  }
+
   /** The grants after a serial. */
   List<EnrolledNode> grantsAfter(long serial) {
     return Collections.unmodifiableList(
@@ -176,7 +181,7 @@ final class EnrolmentLedger {
     }
   }
 
-  /** Grants a claim, unless a grant of this ledger forbids it. */
+  /** Grants a claim, unless a grant of this ledger forbids it. The ledger must not be full. */
   EnrolledNode grant(EnrollerEntry enroller, Claim claim) throws RefusalException {
     PeerId device = claim.device;
     String name = claim.name;
@@ -190,9 +195,9 @@ final class EnrolmentLedger {
     if (refusal != null) {
       throw new RefusalException(refusal);
     }
-    if (grants.size() >= enroller.serialMax() || generation > Issuer.GENERATION_MAX) {
-      throw new RefusalException("it has reached its limit of " + enroller.serialMax()
-          + " grants, or of " + Issuer.GENERATION_MAX + " for one name");
+    if (generation > Issuer.GENERATION_MAX) {
+      throw new RefusalException(
+          "it has reached its limit of " + Issuer.GENERATION_MAX + " grants for one name");
     }
     EnrolledNode node =
         new EnrolledNode(device, new Issuer(key, grants.size() + 1L, generation, name));

@@ -125,12 +125,12 @@ class EnrolmentLedgerTest {
   }
 
   @Test
-  void itGrantsAHundredThousandNamesAndNoMoreThanItsLimit() throws Exception {
+  void itGrantsAHundredThousandNamesAndIsThenFull() throws Exception {
     for (int device = 0; device < 100_000; device++) {
+      assertThat(ledger.isFull(NORTH)).isFalse();
       approve(id(device), "acme/" + device);
     }
-    assertThatThrownBy(() -> approve(id(-1), "acme/last"))
-        .hasMessageContaining("limit of 100000 grants");
+    assertThat(ledger.isFull(NORTH)).isTrue();
     assertThat(restored(ledger.unsaved()).grantsAfter(99_999))
         .containsExactly(
             new EnrolledNode(id(99_999), new Issuer(NORTH.key(), 100_000, 1, "99999")));
