@@ -293,4 +293,56 @@ class EnrolmentFailoverTest {
     first.start();
     net.expectWithin(60, "the full enroller repeats a grant", () -> first.grant() != null);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHubThatHasNotHeardFromTheOtherYetDoesNotSayThatANameIsFree(boolean restarts) {
+    PresetHost near = net.hubs.get(0);
+    PresetHost far = net.hubs.get(1);
+    startNetwork();
+    List.of(net.office, net.instance).forEach(PresetEnrollers::approveAll);
+    net.cut(net.instance, far, true);
+    net.run(120);
+    net.fleet.net.cut(addresses, near.address, true);
+    SimApplicant holder = apply();
+    while (holder.grant() == null && net.world.now() < 300 * ReplicaNetwork.SECOND) {
+      net.world.runUntil(net.world.now() + ReplicaNetwork.MILLI);
+    }
+    net.cut(near, far, true);
+    net.expectWithin(5, "it is connected", () -> holder.hasConnected);
+    holder.kill();
+    if (restarts) {
+      near.kill(false);
+      near.start();
+    }
+
+    net.fleet.net.cut(addresses, far.address, true);
+    SimApplicant copy = applyAt(PresetOwner.SPARE_ENROLLER);
+    net.run(8);
+    assertThat(copy.grant()).isNull();
+    net.cut(near, far, false);
+
+    assertThat(refusalOf(copy)).hasMessageContaining("is in use by a device of enroller 'office'");
+  }
+
+  @Test
+  void aDeviceEnrolsIfTheHubsNeedOverASecondToAskEachOther() {
+    startNetwork();
+    PresetEnrollers.approveAll(net.office);
+    net.cut(net.office, net.hubs.get(1), true);
+    net.run(120);
+    net.fleet.net.shape(
+        net.hubs.get(1).address, new SimNet.Uplink(Long.MAX_VALUE, 700 * ReplicaNetwork.MILLI));
+
+    enrol();
+  }
+
+  @Test
+  void aDeviceEnrolsWhileOneHubIsFrozen() {
+    startNetwork();
+    PresetEnrollers.approveAll(net.office);
+    net.hubs.get(1).freeze(600 * ReplicaNetwork.SECOND);
+
+    enrol();
+  }
 }

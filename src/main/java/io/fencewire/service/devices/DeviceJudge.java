@@ -99,6 +99,11 @@ final class DeviceJudge {
     return now - startedAt > CHANGE_MILLIS;
   }
 
+  /** Whether it has the lists of all hubs. One that has just started may not know that there are others. */
+  boolean hasWholeList() {
+    return knowsAllHubs() && (!hubs.isEmpty() || hasMetItsHubs());
+  }
+
   /** The devices of the list: those of these rows, and the members of the policy that have none. */
   List<DeviceVerdict> list(List<List<DeviceObservation>> rows) {
     List<DeviceVerdict> listed = new ArrayList<>();

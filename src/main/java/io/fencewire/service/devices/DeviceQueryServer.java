@@ -157,7 +157,7 @@ final class DeviceQueryServer {
                   .filter(serial -> !serials.add(serial))
                   .findFirst()
                   .orElse(0),
-          "isComplete", judge.knowsAllHubs() && (!judge.hubs().isEmpty() || judge.hasMetItsHubs()));
+          "isComplete", judge.hasWholeList());
     });
   }
 

@@ -26,6 +26,9 @@ final class MemberLocator {
   /** How long a hub waits for the others before it says that nobody has a route. */
   private static final long REFRESH_MILLIS = 1_000;
 
+  /** How long it waits before it tells an enroller to retry. That one waits a second longer. */
+  private static final long HOLDERS_MILLIS = 3_000;
+
   private static final int NODES_MAX = 3;
 
   /** Each lookup judges all nodes of a name, on the event loop. */
@@ -51,23 +54,26 @@ final class MemberLocator {
     if (known.getBoolean("hasRoute", false) && known.getJsonArray("nodes").size() == 1) {
       return Future.succeededFuture(known);
     }
-    return refresh().map(isCurrent -> find(member, topic, isCurrent));
+    return refresh(REFRESH_MILLIS).map(isCurrent -> find(member, topic, isCurrent));
   }
 
   /** A node may have connected a moment ago, here or at another hub. The result is whether those have answered in time. */
-  private Future<Boolean> refresh() {
+  private Future<Boolean> refresh(long millis) {
     Future<?> refreshed = Future.all(list.refresh(), list.sync().pullNow());
-    return FutureLoops.awaitAtMost(vertx, refreshed, REFRESH_MILLIS)
-        .map(waited -> refreshed.succeeded());
+    return FutureLoops.awaitAtMost(vertx, refreshed, millis).map(waited -> refreshed.succeeded());
   }
 
   /** The grants of other enrollers for a name or a device. The reply has {@code holders}, with the fields of a {@link NameHolder}. */
   Future<JsonObject> holders(PeerId enroller, String member, PeerId applicant) {
-    return refresh().map(isCurrent -> {
+    return refresh(HOLDERS_MILLIS).map(isCurrent -> {
       DeviceJudge judge = list.judge();
       Policy policy = judge.policy().policy();
       if (policy == null || judge.hubs().stream().anyMatch(hub -> hub.phase() == Phase.COPYING)) {
         throw new IllegalStateException("this hub is still copying the policy or the device list");
+      }
+      // Only a hub that is known to be down is left out, because enrolment must outlast its loss.
+      if (!isCurrent || !(judge.hasMetItsHubs() || judge.hasWholeList())) {
+        throw new IllegalStateException("this hub is still waiting for the device list of another");
       }
       Set<PeerId> nodes = new LinkedHashSet<>(Set.of(applicant));
       nodes.addAll(enrolledAs(policy, member));
