@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -344,5 +346,47 @@ class EnrolmentFailoverTest {
     net.hubs.get(1).freeze(600 * ReplicaNetwork.SECOND);
 
     enrol();
+  }
+
+  @Test
+  void theSecondMakesNoCodeThatADeviceOfTheFirstWouldMakeUseless() {
+    startNetwork();
+    PresetEnrollers.approveAll(net.office);
+    enrol().kill();
+    List<String> names = Stream.concat(
+            IntStream.range(0, 1_200).mapToObj(number -> NAME + number), Stream.of(NAME))
+        .toList();
+
+    assertThat(codesOfSecond(names, false).cause())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("'" + NAME + "' is in use by a device of enroller 'office'");
+    assertThat(codesOfSecond(names, true).cause()).hasMessageContaining("suspend or remove");
+    setState(MemberState.SUSPENDED);
+    assertThat(codesOfSecond(names, false).cause()).hasMessageContaining("is reserved");
+
+    SimApplicant replacement = PresetEnrollers.applicant(net.fleet, addresses++, NAME);
+    replacement.configuration.set(
+        "network.enrolCode", codesOfSecond(names, true).result().get(1_200));
+    replacement.start();
+    connected(replacement);
+  }
+
+  @Test
+  void theSecondMakesNoCodeWhileNoHubSaysWhetherItsNameIsFree() {
+    startNetwork();
+    net.hubs.forEach(hub -> hub.kill(false));
+
+    assertThat(codesOfSecond(List.of(NAME), false).cause())
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("no hub has said");
+  }
+
+  private Future<List<String>> codesOfSecond(List<String> names, boolean replaces) {
+    return net.call(
+        net.instance,
+        application -> application
+            .peers
+            .enroller()
+            .createCodes(names, new CodeOptions().setReplacement(replaces)));
   }
 }

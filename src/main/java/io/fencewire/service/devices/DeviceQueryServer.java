@@ -225,8 +225,9 @@ final class DeviceQueryServer {
       case "holders" ->
         locator.holders(
             PeerId.parse(query.getString("enroller")),
-            query.getString("member"),
-            PeerId.parse(query.getString("device")));
+            query.getJsonArray("members").stream().map(String.class::cast).toList(),
+            query.getBoolean("replaces"),
+            query.containsKey("device") ? PeerId.parse(query.getString("device")) : null);
       case "dismiss" -> Future.succeededFuture(dismiss(query.getString("device")));
       case "locate" -> locator.locate(query.getString("member"), query.getString("topic"));
       default -> traces.trace(query);

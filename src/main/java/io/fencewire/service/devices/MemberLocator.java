@@ -14,12 +14,14 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes of a member: those with a route for a request by name, and all for an enroller. To be used on one context. */
 final class MemberLocator {
@@ -63,8 +65,13 @@ final class MemberLocator {
     return FutureLoops.awaitAtMost(vertx, refreshed, millis).map(waited -> refreshed.succeeded());
   }
 
-  /** The grants of other enrollers for a name or a device. The reply has {@code holders}, with the fields of a {@link NameHolder}. */
-  Future<JsonObject> holders(PeerId enroller, String member, PeerId applicant) {
+  /**
+   * Whether a grant of another enroller forbids one of these names. The reply has the first {@code refusal}, if there is one.
+   *
+   * @param applicant null for codes, whose devices are not known yet
+   */
+  Future<JsonObject> holders(
+      PeerId enroller, List<String> members, boolean replaces, @Nullable PeerId applicant) {
     return refresh(HOLDERS_MILLIS).map(isCurrent -> {
       DeviceJudge judge = list.judge();
       Policy policy = judge.policy().policy();
@@ -75,30 +82,33 @@ final class MemberLocator {
       if (!isCurrent || !(judge.hasMetItsHubs() || judge.hasWholeList())) {
         throw new IllegalStateException("this hub is still waiting for the device list of another");
       }
-      Set<PeerId> nodes = new LinkedHashSet<>(Set.of(applicant));
-      nodes.addAll(enrolledAs(policy, member));
-      Set<NameHolder> holders = new LinkedHashSet<>();
-      for (PeerId node : nodes) {
-        for (DeviceObservation one : list.registry().row(node)) {
-          EnrollerEntry other = policy.enrollerOf(node, one.issuer());
-          MemberState state = judge.policy().member(node, one.issuer()).state();
-          if (other != null && !other.key().equals(enroller) && state != MemberState.UNKNOWN) {
-            holders.add(new NameHolder(other.name(), state, node.equals(applicant)));
-          }
+      EnrollerEntry granting = Objects.requireNonNull(policy.enroller(enroller));
+      return members.stream()
+          .flatMap(member -> holdersOf(judge, member, applicant).stream()
+              .filter(holder -> !holder.enroller().equals(granting.name()))
+              .flatMap(holder -> Stream.ofNullable(holder.refusal(granting, member, replaces))))
+          .findFirst()
+          .map(refusal -> JsonObject.of("refusal", refusal))
+          .orElseGet(JsonObject::new);
+    });
+  }
+
+  /** The grants that the list has for a device, and then those for a name. */
+  private List<NameHolder> holdersOf(DeviceJudge judge, String member, @Nullable PeerId applicant) {
+    Policy policy = Objects.requireNonNull(judge.policy().policy());
+    List<NameHolder> holders = new ArrayList<>();
+    for (PeerId node : Stream.concat(
+            Stream.ofNullable(applicant), enrolledAs(policy, member).stream())
+        .toList()) {
+      for (DeviceObservation one : list.registry().row(node)) {
+        EnrollerEntry enroller = policy.enrollerOf(node, one.issuer());
+        MemberState state = judge.policy().member(node, one.issuer()).state();
+        if (enroller != null && state != MemberState.UNKNOWN) {
+          holders.add(new NameHolder(enroller.name(), state, node.equals(applicant)));
         }
       }
-      return JsonObject.of(
-          "holders",
-          new JsonArray(holders.stream()
-              .map(one -> JsonObject.of(
-                  "enroller",
-                  one.enroller(),
-                  "state",
-                  one.state().name(),
-                  "isApplicant",
-                  one.isApplicant()))
-              .toList()));
-    });
+    }
+    return holders;
   }
 
   /** Judges a row together with the other enrolled devices of its name, as the list does. */

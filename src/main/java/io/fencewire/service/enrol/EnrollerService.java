@@ -7,7 +7,6 @@ import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PeerIssuerClient;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.EnrolledNode;
 import io.fencewire.policy.EnrollerEntry;
@@ -17,7 +16,6 @@ import io.fencewire.policy.EnrolmentApplication;
 import io.fencewire.policy.EnrolmentCode;
 import io.fencewire.policy.GrantQuery;
 import io.fencewire.policy.MemberCertificate;
-import io.fencewire.policy.NameHolder;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
@@ -39,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +50,9 @@ final class EnrollerService {
 
   /** The limit of the undecided applications that one member has forwarded. */
   private static final int FORWARDED_MAX = 64;
+
+  /** So many names fit a request to a hub, also if JSON escapes each character. */
+  private static final int HOLDERS_PAGE_SIZE = 500;
 
   private static final int UNDECIDED_MAX = 1_024;
   private static final long AUDIT_MILLIS = 5_000;
@@ -337,30 +337,54 @@ final class EnrollerService {
     }
   }
 
-  /** Asks a hub first if another enroller can grant the name too. That one may be down, so its ledger can't be asked. */
   private Future<EnrolmentAnswer> unlessHeld(
       PeerId device, String name, boolean replaces, Supplier<Future<EnrolmentAnswer>> then) {
-    EnrollerEntry entry = Objects.requireNonNull(entry());
-    String member = entry.prefix() + name;
-    if (Objects.requireNonNull(state.current().policy()).enrollersOf(member).size() < 2) {
-      return then.get();
+    return refusalOfOthers(List.of(name), replaces, device)
+        .compose(
+            refusal -> refusal.isEmpty() ? then.get() : refused(refusal),
+            problem -> unavailable(String.valueOf(problem.getMessage())));
+  }
+
+  /**
+   * Asks a hub about those names that another enroller can grant too. That one may be down, so its ledger can't be asked.
+   *
+   * @param names the parts after the prefix
+   * @param device null for codes
+   * @return why a grant of another enroller forbids one of them; empty if none does. It fails if no hub knows
+   */
+  private Future<String> refusalOfOthers(
+      List<String> names, boolean replaces, @Nullable PeerId device) {
+    String prefix = Objects.requireNonNull(entry()).prefix();
+    Policy policy = Objects.requireNonNull(state.current().policy());
+    List<String> shared = names.stream()
+        .map(name -> prefix + name)
+        .filter(member -> policy.enrollersOf(member).size() > 1)
+        .toList();
+    Future<String> refusal = Future.succeededFuture("");
+    for (int from = 0; from < shared.size(); from += HOLDERS_PAGE_SIZE) {
+      JsonObject query = JsonObject.of(
+          "do",
+          "holders",
+          "members",
+          new JsonArray(shared.subList(from, Math.min(shared.size(), from + HOLDERS_PAGE_SIZE))),
+          "replaces",
+          replaces);
+      if (device != null) {
+        query.put("device", device.toString());
+      }
+      refusal = refusal.compose(
+          earlier -> earlier.isEmpty() ? askForRefusal(query) : Future.succeededFuture(earlier));
     }
-    return askHub(
-            JsonObject.of("do", "holders", "member", member, "device", device.toString()),
-            HOLDERS_MILLIS)
+    return refusal;
+  }
+
+  private Future<String> askForRefusal(JsonObject query) {
+    return askHub(query, HOLDERS_MILLIS)
         .compose(reply -> reply.containsKey("error")
-            ? unavailable("no hub has said whether another enroller has granted the name: "
-                + reply.getString("error"))
-            : reply.getJsonArray("holders", new JsonArray()).stream()
-                .map(JsonObject.class::cast)
-                .map(one -> new NameHolder(
-                    one.getString("enroller"),
-                    MemberState.valueOf(one.getString("state")),
-                    one.getBoolean("isApplicant")))
-                .flatMap(holder -> Stream.ofNullable(holder.refusal(entry, member, replaces)))
-                .findFirst()
-                .map(EnrollerService::refused)
-                .orElseGet(then));
+            ? Future.failedFuture(new IllegalStateException(
+                "no hub has said whether another enroller has granted the name: "
+                    + reply.getString("error")))
+            : Future.succeededFuture(reply.getString("refusal", "")));
   }
 
   private Future<EnrolmentAnswer> grantNow(Claim claim) {
@@ -405,21 +429,35 @@ final class EnrollerService {
 
   /** Runs a command of the node's applications, which asks for codes. */
   Future<JsonObject> createCodes(JsonObject command) {
+    List<String> members =
+        command.getJsonArray("names").stream().map(String.class::cast).toList();
+    boolean replaces = command.getBoolean("replaces");
     // A node that has just started needs some seconds for its policy and for the first audit.
     return FutureLoops.awaitAtMost(vertx, firstAudit.future(), defect.isEmpty() ? START_MILLIS : 1)
-        .compose(waited -> createCodesNow(command));
+        .compose(waited -> {
+          requireNoObstacle();
+          EnrollerEntry entry = Objects.requireNonNull(entry());
+          return refusalOfOthers(members.stream().map(entry::suffixOf).toList(), replaces, null);
+        })
+        .compose(refusal -> refusal.isEmpty()
+            ? createCodesNow(members, replaces, command.getLong("lifetimeMillis"))
+            : Future.failedFuture(new IllegalArgumentException(refusal)));
   }
 
-  private Future<JsonObject> createCodesNow(JsonObject command) {
+  private void requireNoObstacle() {
     if (!obstacle().isEmpty()) {
-      return Future.failedFuture(new IllegalStateException(obstacle()));
+      throw new IllegalStateException(obstacle());
     }
+  }
 
+  private Future<JsonObject> createCodesNow(
+      List<String> members, boolean replaces, long lifetimeMillis) {
+    requireNoObstacle(); // it may have come while a hub was asked
     List<EnrolmentCode> codes = ledger.createCodes(
         Objects.requireNonNull(entry()),
-        command.getJsonArray("names").stream().map(String.class::cast).toList(),
-        RuntimeEnvironment.of(vertx).wallMillis().getAsLong() + command.getLong("lifetimeMillis"),
-        command.getBoolean("replaces"),
+        members,
+        RuntimeEnvironment.of(vertx).wallMillis().getAsLong() + lifetimeMillis,
+        replaces,
         random);
     return file.save()
         .map(saved -> JsonObject.of(
