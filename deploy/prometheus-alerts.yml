@@ -201,6 +201,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} lists {{ $value }} devices with a filling outbox"
+      - alert: FencewireNameConflict
+        expr: max by (node) (fencewire_devices_name_conflict) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} lists {{ $value }} devices that share their name"
       - alert: FencewireOutdated
         expr: sum by (node) (fencewire_server_peers_version{version="newer"}) >= 3
         for: 10m

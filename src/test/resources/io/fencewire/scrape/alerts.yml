@@ -131,7 +131,7 @@ tests:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: the p99 round-trip time of alpha exceeds one second}
 
-  - name: alpha lists silent devices and a filling outbox, and beta only a device that has left
+  - name: alpha lists silent devices, a filling outbox and a name conflict, and beta only a device that has left
     interval: 1m
     input_series:
       - {series: 'fencewire_devices_listed{node="alpha", state="silent"}', values: 2x30}
@@ -139,6 +139,8 @@ tests:
       - {series: 'fencewire_devices_listed{node="beta", state="silent"}', values: 0x30}
       - {series: 'fencewire_devices_listed{node="beta", state="left"}', values: 1x30}
       - {series: 'fencewire_devices_outbox_filling{node="beta"}', values: 0x30}
+      - {series: 'fencewire_devices_name_conflict{node="alpha"}', values: 2x30}
+      - {series: 'fencewire_devices_name_conflict{node="beta"}', values: 0x30}
     alert_rule_test:
       - eval_time: 20m
         alertname: FencewireDevicesSilent
@@ -150,6 +152,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: alpha lists 1 devices with a filling outbox}
+      - eval_time: 20m
+        alertname: FencewireNameConflict
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha lists 2 devices that share their name}
 
   - name: three peers of alpha have a newer version, and two of beta
     interval: 1m
