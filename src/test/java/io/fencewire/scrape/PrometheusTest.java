@@ -49,11 +49,12 @@ class PrometheusTest {
         "--admin=0");
     page = URI.create(devnet.await("page: "));
     int hubPort = PortAllocator.reserve();
+    String hubAddress = "127.0.0.1:" + PortAllocator.reserve();
     hub = Jvm.start(
         List.of(),
         "run",
         "--name=hub",
-        "--listen=127.0.0.1:0",
+        "--listen=" + hubAddress,
         "--admin=" + hubPort,
         // With a preset, its admin port would need a token.
         "--conf="
@@ -67,6 +68,12 @@ class PrometheusTest {
     hub.await("admin ");
     prometheus =
         new Prometheus(directory, List.of(page.getAuthority(), "127.0.0.1:" + hubPort), RULES);
+    // A rate needs a handshake between two scrapes, and the devnet may be fully connected by now.
+    prometheus.await(() -> prometheus.query("count(up == 1) == 2").size() == 1);
+    try (Jvm visitor =
+        Jvm.start(List.of(), "publish", "news", "hello", "--bootstrap", hubAddress)) {
+      assertThat(visitor.said()).isNotEmpty();
+    }
     prometheus.awaitScrapes(SCRAPES);
   }
 
