@@ -23,6 +23,8 @@ import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.mqtt.messages.MqttPublishMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +99,19 @@ class MosquittoBridgeTest {
     site.fleet.until("all arrive", () -> firstNumbers(messages).size() >= count);
     assertThat(firstNumbers(messages))
         .isEqualTo(IntStream.range(0, count).boxed().toList());
+  }
+
+  /** The pings of the outbound connection, which come every 5 s. */
+  private long pingCount() {
+    try {
+      return broker
+          .log()
+          .lines()
+          .filter(line -> line.endsWith("PINGREQ from fencewire"))
+          .count();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   private static Envelope<Buffer> command(String key) {
@@ -238,6 +253,44 @@ class MosquittoBridgeTest {
     assertThat(readings).hasSize(1_000);
   }
 
+  /** Mosquitto 2.0.11 counts queued messages with QoS 0 against the window, until the next connection. */
+  private void queueReadingsBehindAWindowOfQos0() throws Exception {
+    broker.startWithDefaults("queue_qos0_messages true", "max_queued_messages 0");
+    startSubscribed();
+    await(gateway.close());
+    Sensor sensor = broker.connect();
+    sensor.publishWithQos0("sensors/door/a", "0", 2_900);
+    sensor.count("sensors/door/a", 0, 100);
+  }
+
+  @Test
+  void aSessionThatTheBrokerHasStalledGoesOn() throws Exception {
+    queueReadingsBehindAWindowOfQos0();
+    startGateway();
+    untilCounted(site.collect("readings/oslo"), 100);
+    untilHealthy();
+  }
+
+  @Test
+  void aStalledSessionOfAFormerFilterIsNotTakenForEmpty() throws Exception {
+    queueReadingsBehindAWindowOfQos0();
+    site.gateway.set("mqtt.in", JsonArray.of(route("sensors/+/a", "readings/{name}")));
+    startGateway();
+    site.fleet.until(
+        "the old session is deleted",
+        () -> MqttSiteFixture.sessions(stateFile).equals(JsonArray.of("sensors/+/a")));
+    untilCounted(site.collect("readings/oslo"), 100);
+  }
+
+  @Test
+  void healthNamesASessionThatGetsNoProbe() throws Exception {
+    Files.writeString(
+        folder.resolve("mosquitto/mosquitto.acl"), "user fencewire\ntopic write fencewire/probe\n");
+    broker.startAsShipped();
+    startGateway();
+    untilFinding("sends no message with QoS 1", "sensors/#", "access list");
+  }
+
   @Test
   void healthNamesAWrongPasswordAndAFrozenBroker() throws Exception {
     broker.startAsShipped();
@@ -260,7 +313,7 @@ class MosquittoBridgeTest {
 
   @Test
   void aForbiddenRouteLosesNothingAndDelaysNoOther() throws Exception {
-    broker.startWithDefaults("max_queued_messages 0");
+    broker.startWithDefaults("max_queued_messages 0", "log_type all");
     site.gateway
         .set(
             "mqtt.in",
@@ -282,6 +335,9 @@ class MosquittoBridgeTest {
         "may not publish",
         "the route of 'secrets' can't read",
         "may not read");
+    // An idle session pings once a second, so by then the blocked one would have seemed stalled.
+    site.fleet.until("the outbound connection has pinged", () -> pingCount() >= 4);
+    assertThat(finding()).doesNotContain("QoS 1");
 
     site.setRights("readings/{name}", "meters/{name}");
     untilCounted(site.collect("meters/oslo"), 1_000);

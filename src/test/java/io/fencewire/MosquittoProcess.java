@@ -171,6 +171,13 @@ final class MosquittoProcess {
       awaitAcknowledgements();
     }
 
+    /** The broker has read them when it acknowledges a later message. */
+    void publishWithQos0(String topic, String body, int count) {
+      for (int i = 0; i < count; i++) {
+        await(client.publish(topic, Buffer.buffer(body), MqttQoS.AT_MOST_ONCE, false, false));
+      }
+    }
+
     void publish(String topic, Buffer body, boolean isRetained, MqttProperties properties)
         throws InterruptedException {
       begin(topic, body, isRetained, properties);

@@ -56,7 +56,9 @@ final class BrokerConnection {
   private int ticks;
   private int silentTicks;
   private int requestTicks;
-  private int idlePings;
+  private long sentPings;
+  private long answeredPings;
+  private long pingsBeforeIdle;
   private boolean isPaused;
   private boolean hasTimedOut;
 
@@ -76,7 +78,9 @@ final class BrokerConnection {
     client.publishHandler(message -> {
       silentTicks = 0;
       requestTicks = 0; // an answer waits behind the session's backlog
-      idlePings = 0;
+      if (message.qosLevel() != MqttQoS.AT_MOST_ONCE) {
+        resetIdlePings();
+      }
       acknowledgements.flush();
       if (isOpen()) {
         receiver.accept(this, message);
@@ -84,7 +88,7 @@ final class BrokerConnection {
     });
     client.pingResponseHandler(response -> {
       silentTicks = 0;
-      idlePings++;
+      answeredPings++;
     });
     client.subscribeCompletionHandler(reply -> answered(reply.grantedQoSLevels().get(0)));
     client.unsubscribeCompletionHandler(id -> answered(0));
@@ -173,13 +177,16 @@ final class BrokerConnection {
     return ticks;
   }
 
-  /** How many pings the broker has answered since its last message. */
+  /**
+   * How many of the pings since its last message with QoS 1 the broker has answered. Earlier pings don't count, because their answers
+   * may all come at once behind a backlog.
+   */
   int idlePings() {
-    return idlePings;
+    return (int) Math.max(0, answeredPings - pingsBeforeIdle);
   }
 
   void resetIdlePings() {
-    idlePings = 0;
+    pingsBeforeIdle = sentPings;
   }
 
   void tick() {
@@ -194,6 +201,7 @@ final class BrokerConnection {
 
   void ping() {
     if (isOpen()) {
+      sentPings++;
       client.ping();
     }
   }

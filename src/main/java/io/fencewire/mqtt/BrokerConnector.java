@@ -100,7 +100,19 @@ final class BrokerConnector {
     return shortConnections >= 3;
   }
 
+  /** Ends the connection, which is no failure of the broker. The next tick begins another. */
+  void reconnect() {
+    BrokerConnection ended = connection;
+    connection = null;
+    if (ended != null) {
+      var unused = ended.close(false); // it never fails
+    }
+  }
+
   private void closed(BrokerConnection ended, String reason) {
+    if (!ended.equals(connection)) {
+      return;
+    }
     connection = null;
     waitTicks = Math.min(++failures, RETRY_TICKS_MAX);
     boolean wasOpen = ended.opened().succeeded();

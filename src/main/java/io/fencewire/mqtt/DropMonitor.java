@@ -29,6 +29,7 @@ final class DropMonitor {
   private boolean awaitsFirstCount;
   private boolean isProbing;
   private boolean skipsProbe;
+  private boolean isProbeAllowed;
 
   DropMonitor(BridgeContext bridge) {
     this.bridge = bridge;
@@ -45,18 +46,26 @@ final class DropMonitor {
       return Future.succeededFuture();
     }
     isProbing = true;
-    return connection
-        .publish(PROBE.text(), Buffer.buffer(), false, MqttProperties.NO_PROPERTIES)
-        .andThen(answer -> {
-          isProbing = false;
-          // A broker may close the connection for a message that it refuses, also after its answer.
-          skipsProbe = answer.failed() || answer.result().isError();
-          if (answer.result() == MqttPubAckReasonCode.NOT_AUTHORIZED) {
-            LOG.warn(
-                "MQTT bridge: the broker's access list forbids {}, so drops during the bridge's absence may go unnoticed",
-                PROBE);
-          }
-        });
+    return probe(connection).andThen(answer -> {
+      isProbing = false;
+      // A broker may close the connection for a message that it refuses, also after its answer.
+      skipsProbe = answer.failed() || answer.result().isError();
+      isProbeAllowed = !skipsProbe;
+      if (answer.result() == MqttPubAckReasonCode.NOT_AUTHORIZED) {
+        LOG.warn(
+            "MQTT bridge: the broker's access list forbids {}, so a stalled session, and drops during the bridge's absence, may go unnoticed",
+            PROBE);
+      }
+    });
+  }
+
+  static Future<MqttPubAckReasonCode> probe(BrokerConnection connection) {
+    return connection.publish(PROBE.text(), Buffer.buffer(), false, MqttProperties.NO_PROPERTIES);
+  }
+
+  /** Whether the broker has taken the last probe. */
+  boolean isProbeAllowed() {
+    return isProbeAllowed;
   }
 
   boolean isProbing() {

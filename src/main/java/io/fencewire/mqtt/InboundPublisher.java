@@ -212,6 +212,11 @@ final class InboundPublisher {
     return queue.size();
   }
 
+  /** Whether the broker waits for an acknowledgement. */
+  boolean owesAcknowledgement() {
+    return queue.size() > queue.unawaitedCount();
+  }
+
   /** See {@link InboundQueue#needsPause}. */
   boolean needsPause() {
     return queue.needsPause();

@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
 final class InboundSession implements BridgePart, BrokerConnector.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(MqttBridge.class);
 
-  /** No Local, Retain As Published, and retained messages only for a new subscription. */
+  /** Retain As Published, and retained messages only for a new subscription. Without No Local, it gets its own probe. */
   private static final MqttSubscriptionOption OPTION = new MqttSubscriptionOption(
       MqttQoS.AT_LEAST_ONCE,
-      true,
+      false,
       true,
       RetainedHandlingPolicy.SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS);
 
-  /** MQTT does not say that a queue is empty. It counts as such when the broker has answered so many pings, and sent nothing else. */
+  /** MQTT does not say that a queue is empty. It counts as such when the broker has not stalled, and has answered so many idle pings. */
   private static final int EMPTY_PINGS = 3;
 
   private enum State {
@@ -49,12 +49,14 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
   private final BridgeContext bridge;
   private final MqttFilter filter;
   private final @Nullable MqttRoute route;
-  private final BooleanSupplier mayConnect;
+  private final OutboundSession sender;
   private final BooleanSupplier mayRequest;
   private final String clientId;
   private final BrokerConnector connector;
   private final InboundPublisher publisher;
   private final ProblemReporter refusal;
+  private final StallDetector detector = new StallDetector();
+  private final ProblemReporter stall;
   private State state = State.DUE;
   private @Nullable Promise<Void> drained;
   private long discarded;
@@ -63,12 +65,12 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
       BridgeContext bridge,
       MqttFilter filter,
       @Nullable MqttRoute route,
-      BooleanSupplier mayConnect,
+      OutboundSession sender,
       BooleanSupplier mayRequest) {
     this.bridge = bridge;
     this.filter = filter;
     this.route = route;
-    this.mayConnect = mayConnect;
+    this.sender = sender;
     this.mayRequest = mayRequest;
     // A replaced gateway finds the session again. A broker may refuse an id with a wildcard.
     this.clientId = bridge.options().clientId() + "-"
@@ -84,19 +86,21 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
         bridge.losses(),
         this::progressed);
     this.refusal = new ProblemReporter(bridge.millis(), "the broker grants " + filter);
+    this.stall = new ProblemReporter(
+        bridge.millis(), "the broker sends the messages of " + filter + " again");
   }
 
-  static InboundSession ofRoute(BridgeContext bridge, MqttRoute route, BooleanSupplier mayConnect) {
-    return new InboundSession(bridge, route.filter(), route, mayConnect, () -> true);
+  static InboundSession ofRoute(BridgeContext bridge, MqttRoute route, OutboundSession sender) {
+    return new InboundSession(bridge, route.filter(), route, sender, () -> true);
   }
 
   /** It stays subscribed until its successors are, so that no message finds no subscription. */
   static InboundSession ofFormerRoute(
       BridgeContext bridge,
       MqttFilter filter,
-      BooleanSupplier mayConnect,
+      OutboundSession sender,
       BooleanSupplier hasSuccessors) {
-    return new InboundSession(bridge, filter, null, mayConnect, hasSuccessors);
+    return new InboundSession(bridge, filter, null, sender, hasSuccessors);
   }
 
   boolean isSubscribed() {
@@ -105,7 +109,7 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
 
   @Override
   public boolean mayConnect() {
-    return mayConnect.getAsBoolean();
+    return sender.hasProbed();
   }
 
   @Override
@@ -119,6 +123,7 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
               "the last one was that of " + filter + ". Check that the broker has persistence");
     }
     publisher.reconnect(answer.isSessionPresent());
+    detector.connected();
     state = State.DUE;
     request(connection);
   }
@@ -130,7 +135,9 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     state = State.REQUESTED;
     // If it fails, the connection has ended, and the next one repeats it.
     (route == null
-            ? connection.unsubscribe(filter)
+            ? connection
+                .subscribe(OPTION, DropMonitor.PROBE)
+                .compose(code -> connection.unsubscribe(filter))
             : connection.subscribe(OPTION, filter, DropMonitor.PROBE))
         .onSuccess(this::answered);
   }
@@ -167,8 +174,13 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     if (drained != null && acknowledgement != null) {
       return; // the next start gets it
     }
+    boolean isProbe = DropMonitor.PROBE.text().equals(message.topicName());
+    if (isProbe || acknowledgement != null) {
+      detector.delivered();
+      stall.clear();
+    }
     MqttRoute target = route != null ? route : successorFor(message.topicName());
-    if (DropMonitor.PROBE.text().equals(message.topicName())) {
+    if (isProbe) {
       publisher.skip(acknowledgement);
     } else if (target == null) {
       discarded++;
@@ -205,14 +217,36 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     BrokerConnection connection = connector.connection();
     if (connection != null) {
       request(connection);
-      if (route == null) {
+      if (state != State.CONFIRMED || publisher.owesAcknowledgement()) {
+        connection.resetIdlePings();
+      } else if (sender.isProbeAllowed() && !detector.isFinished()) {
+        checkDelivery(connection);
+      } else if (route == null) {
         endIfEmpty(connection);
       }
     }
   }
 
+  private void checkDelivery(BrokerConnection connection) {
+    switch (detector.next(connection.idlePings())) {
+      case NONE -> {}
+      case PING -> connection.ping();
+      case PROBE ->
+        DropMonitor.probe(connection).onComplete(answer -> {
+          connection.resetIdlePings();
+          detector.answered(answer.succeeded() && !answer.result().isError());
+        });
+      case RECONNECT -> {
+        stall.set("the broker sends no message with QoS 1 for " + filter
+            + ", not even the bridge's probe. Set Mosquitto's queue_qos0_messages to false, and check that its access list lets the bridge read "
+            + DropMonitor.PROBE);
+        connector.reconnect();
+      }
+    }
+  }
+
   private void endIfEmpty(BrokerConnection connection) {
-    if (state != State.CONFIRMED || publisher.size() > 0) {
+    if (publisher.size() > 0) {
       connection.resetIdlePings();
     } else if (connection.idlePings() < EMPTY_PINGS) {
       connection.ping();
@@ -227,7 +261,7 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
 
   @Override
   public Stream<String> problems() {
-    return Stream.of(connector.problems(), refusal.stream(), publisher.problems())
+    return Stream.of(connector.problems(), refusal.stream(), stall.stream(), publisher.problems())
         .flatMap(one -> one);
   }
 

@@ -77,15 +77,14 @@ final class MqttBridgeVerticle extends VerticleBase {
     OutboundSession sender = new OutboundSession(shared);
     options
         .inbound()
-        .forEach(
-            route -> routeSessions.add(InboundSession.ofRoute(shared, route, sender::hasProbed)));
+        .forEach(route -> routeSessions.add(InboundSession.ofRoute(shared, route, sender)));
     parts.addAll(routeSessions);
     for (MqttFilter filter : state.sessions()) {
       if (options.inbound().stream().noneMatch(route -> route.filter().equals(filter))) {
         parts.add(InboundSession.ofFormerRoute(
             shared,
             filter,
-            sender::hasProbed,
+            sender,
             () -> routeSessions.stream().allMatch(InboundSession::isSubscribed)));
       }
     }

@@ -68,6 +68,11 @@ final class OutboundSession implements BridgePart, BrokerConnector.Listener {
     return connector.connection() != null && !drops.isProbing();
   }
 
+  /** See {@link DropMonitor#isProbeAllowed}. */
+  boolean isProbeAllowed() {
+    return drops.isProbeAllowed();
+  }
+
   /** Completes when the broker has acknowledged a message, or when that has expired. It waits for a connection as long as it takes. */
   Future<Void> send(Message<Envelope<Buffer>> message, String topic) {
     Send send = new Send(message, topic);

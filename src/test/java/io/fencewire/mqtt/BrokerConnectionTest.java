@@ -18,6 +18,7 @@ import io.vertx.mqtt.messages.MqttPublishMessage;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +36,7 @@ class BrokerConnectionTest {
   private final Context context = vertx.getOrCreateContext();
   private final BlockingQueue<MqttPublishMessage> received = new LinkedBlockingQueue<>();
   private final BlockingQueue<Integer> acknowledged = new LinkedBlockingQueue<>();
+  private final Semaphore pings = new Semaphore(0);
   private MqttEndpoint broker;
   private BrokerConnection connection;
 
@@ -44,6 +46,7 @@ class BrokerConnectionTest {
     MqttServer server = await(MqttServer.create(vertx, new MqttServerOptions())
         .endpointHandler(endpoint -> accepted.complete(endpoint
             .autoKeepAlive(false)
+            .pingHandler(ping -> pings.release())
             .publishAcknowledgeHandler(acknowledged::add)
             .disconnectHandler(end -> acknowledged.add(DISCONNECT))
             .accept(false)))
@@ -113,6 +116,31 @@ class BrokerConnectionTest {
       send(packetId, MqttProperties.NO_PROPERTIES);
     }
     assertThat(request.isComplete()).isFalse();
+  }
+
+  private void ping(int count) throws InterruptedException {
+    call(() -> {
+      IntStream.range(0, count).forEach(one -> connection.ping());
+      return count;
+    });
+    pings.acquire(count);
+  }
+
+  /** A message with QoS 0 follows the answers, so they are read when it has come. */
+  private int idlePingsAfterAnswers(int count) throws InterruptedException {
+    IntStream.range(0, count).forEach(one -> broker.pong());
+    await(broker.publish("sensors/a", Buffer.buffer(), MqttQoS.AT_MOST_ONCE, false, false));
+    received.take();
+    return call(connection::idlePings);
+  }
+
+  @Test
+  void aPingIsIdleOnlyIfItWasSentAfterTheLastMessageWithQos1() throws InterruptedException {
+    ping(5);
+    send(1, MqttProperties.NO_PROPERTIES);
+    assertThat(idlePingsAfterAnswers(5)).isZero();
+    ping(2);
+    assertThat(idlePingsAfterAnswers(2)).isEqualTo(2);
   }
 
   @Test
