@@ -2,6 +2,7 @@ package io.fencewire.mqtt;
 
 import io.fencewire.api.Envelope;
 import io.fencewire.api.NotStoredException;
+import io.fencewire.api.RetentionFullException;
 import io.fencewire.mqtt.InboundQueue.Delivery;
 import io.fencewire.mqtt.InboundQueue.Entry;
 import io.fencewire.peer.MessageId;
@@ -11,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +29,25 @@ final class InboundPublisher {
   /** About what a queued message takes besides its content. */
   private static final int OVERHEAD = 256;
 
+  /** The first and the last delay of the retries at a full outbox. The ticks make all later ones. */
+  private static final long RETRY_MILLIS_MIN = 20;
+
+  private static final long RETRY_MILLIS_MAX = 640;
+
   private final InboundQueue<Received> queue = new InboundQueue<>();
   private final BiFunction<MqttRoute, List<Envelope<Buffer>>, List<Future<MessageId>>> node;
+  private final Function<MqttRoute, Future<?>> flush;
   private final Executor context;
+  private final ObjLongConsumer<Runnable> timer;
   private final LongSupplier millis;
   private final LossReporter losses;
   private final ProblemReporter problem;
   private final Runnable onProgress;
-  // The next step after a failure. It waits for a tick.
+  // The next step after a failure. It waits for a tick, or for the timer.
   private @Nullable Runnable retry;
+  private long retryMillis = RETRY_MILLIS_MIN;
+  private boolean isTimerSet;
+  private boolean isFlushing;
   private boolean isScheduled;
   private boolean isClosed;
 
@@ -53,17 +66,23 @@ final class InboundPublisher {
    * Creates an empty one.
    *
    * @param node calls {@code publishAll} on a route's topic
+   * @param flush calls {@code flush} on it, and accepts no loss
    * @param context runs a task after those that are queued already
+   * @param timer runs a task after so many milliseconds
    * @param onProgress is called after each batch
    */
   InboundPublisher(
       BiFunction<MqttRoute, List<Envelope<Buffer>>, List<Future<MessageId>>> node,
+      Function<MqttRoute, Future<?>> flush,
       Executor context,
+      ObjLongConsumer<Runnable> timer,
       LongSupplier millis,
       LossReporter losses,
       Runnable onProgress) {
     this.node = node;
+    this.flush = flush;
     this.context = context;
+    this.timer = timer;
     this.millis = millis;
     this.losses = losses;
     this.problem = new ProblemReporter(millis, "the node takes the broker's messages");
@@ -170,6 +189,33 @@ final class InboundPublisher {
     } else {
       queue.end(stored);
       stall(batch, failure, this::publish);
+      if (failure instanceof RetentionFullException) {
+        requestCopies(batch.get(0).route());
+        retrySoon(stored > 0);
+      }
+    }
+  }
+
+  /** Unless a flush waits, the node asks the hubs for their copies only about once a second. If it fails, the refusals say why. */
+  private void requestCopies(MqttRoute route) {
+    if (!isFlushing) {
+      isFlushing = true;
+      flush.apply(route).onComplete(either -> isFlushing = false);
+    }
+  }
+
+  /** The end of the flush does not say when there is room: a large outbox has some earlier, and a small one after its next sweep. */
+  private void retrySoon(boolean hasProgressed) {
+    retryMillis = hasProgressed ? RETRY_MILLIS_MIN : retryMillis;
+    if (!isTimerSet && retryMillis <= RETRY_MILLIS_MAX) {
+      isTimerSet = true;
+      timer.accept(
+          () -> {
+            isTimerSet = false;
+            tick();
+          },
+          retryMillis);
+      retryMillis *= 2;
     }
   }
 
@@ -188,6 +234,7 @@ final class InboundPublisher {
   private void advance(int finished) {
     queue.end(finished);
     queue.setStalled(false);
+    retryMillis = RETRY_MILLIS_MIN;
     problem.clear();
     publish();
     onProgress.run();

@@ -1,6 +1,7 @@
 package io.fencewire.mqtt;
 
 import io.fencewire.api.Envelope;
+import io.fencewire.api.PublishOptions;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
@@ -81,7 +82,11 @@ final class InboundSession implements BridgePart, BrokerConnector.Listener {
     Context context = bridge.vertx().getOrCreateContext();
     this.publisher = new InboundPublisher(
         (target, messages) -> bridge.topicOf(target).publishAll(messages),
+        target -> Future.succeededFuture()
+            .compose(
+                now -> bridge.topicOf(target).flush(new PublishOptions().setAcceptLoss(false))),
         task -> context.runOnContext(turn -> task.run()),
+        (task, millis) -> bridge.vertx().setTimer(millis, due -> task.run()),
         bridge.millis(),
         bridge.losses(),
         this::progressed);

@@ -21,7 +21,13 @@ public final class InboundFixture {
       Executor context,
       LongSupplier millis) {
     publisher = new InboundPublisher(
-        (route, batch) -> node.apply(batch), context, millis, new LossReporter(millis), () -> {});
+        (route, batch) -> node.apply(batch),
+        route -> Future.succeededFuture(),
+        context,
+        (task, delay) -> {},
+        millis,
+        new LossReporter(millis),
+        () -> {});
   }
 
   /** The broker has sent a message with QoS 1. */

@@ -3,6 +3,7 @@ package io.fencewire.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Envelope;
+import io.fencewire.api.RetentionFailures;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -23,10 +24,20 @@ class InboundPublisherTest {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
   private final List<String> acknowledged = new ArrayList<>();
+  private final ArrayDeque<Timer> timers = new ArrayDeque<>();
+  private final ArrayDeque<Promise<Object>> flushes = new ArrayDeque<>();
   private long now;
   private final LossReporter losses = new LossReporter(() -> now);
-  private final InboundPublisher publisher =
-      new InboundPublisher(this::publishAll, tasks::add, () -> now, losses, () -> {});
+  private final InboundPublisher publisher = new InboundPublisher(
+      this::publishAll,
+      route -> Future.future(flushes::add),
+      tasks::add,
+      (task, millis) -> timers.add(new Timer(task, millis)),
+      () -> now,
+      losses,
+      () -> {});
+
+  private record Timer(Runnable task, long millis) {}
 
   private record Call(List<Envelope<Buffer>> messages, List<Promise<MessageId>> results) {
     List<String> keys() {
@@ -76,7 +87,7 @@ class InboundPublisherTest {
   }
 
   private static Exception full() {
-    return new IllegalStateException("the outbox is full");
+    return RetentionFailures.full("the outbox is full");
   }
 
   @Test
@@ -87,7 +98,7 @@ class InboundPublisherTest {
     calls.remove().end(1, full());
     receive("e");
     assertThat(acknowledged).containsExactly("a");
-    assertThat(calls).as("nothing until the next tick").isEmpty();
+    assertThat(calls).as("nothing until the retry").isEmpty();
     assertThat(publisher.problems())
         .singleElement()
         .asString()
@@ -99,6 +110,51 @@ class InboundPublisherTest {
     assertThat(acknowledged).containsExactly("a", "b", "c", "d", "e");
     assertThat(publisher.problems()).isEmpty();
     assertThat(losses.count()).isZero();
+  }
+
+  @Test
+  void aRefusedBatchIsRetriedSoonWhileTheOutboxMakesRoom() {
+    receive("a", "b", "c");
+    List<Long> delays = new ArrayList<>();
+    for (int stored : List.of(0, 0, 1, 1, 0, 0, 0, 0, 0, 0)) {
+      calls.remove().end(stored, full());
+      assertThat(timers).hasSizeLessThan(2);
+      Timer timer = timers.poll();
+      if (timer != null) {
+        delays.add(timer.millis);
+        timer.task.run();
+      }
+    }
+    assertThat(delays).containsExactly(20L, 40L, 20L, 20L, 40L, 80L, 160L, 320L, 640L);
+    assertThat(calls).as("then only the ticks retry").isEmpty();
+
+    publisher.tick();
+    calls.remove().end(1, full());
+    assertThat(acknowledged).containsExactly("a", "b", "c");
+    receive("d");
+    calls.remove().end(0, full());
+    assertThat(timers).extracting(Timer::millis).containsExactly(20L);
+    publisher.tick();
+    calls.remove().end(0, full());
+    assertThat(timers).as("a tick adds no second timer").hasSize(1);
+  }
+
+  @Test
+  void oneFlushAtATimeRunsWhileTheOutboxIsFull() {
+    receive("a");
+    calls.remove().end(1, full());
+    assertThat(flushes).isEmpty();
+
+    receive("b");
+    calls.remove().end(0, full());
+    publisher.tick();
+    calls.remove().end(0, full());
+    assertThat(flushes).hasSize(1);
+
+    flushes.remove().fail("timeout");
+    publisher.tick();
+    calls.remove().end(0, full());
+    assertThat(flushes).hasSize(1);
   }
 
   @Test
