@@ -952,6 +952,11 @@ public final class PeerNetwork {
     return bus;
   }
 
+  /** The node's name on the event bus, as in {@link #of}. All JVMs of a clustered node share it. */
+  public String nodeName() {
+    return bus.addresses().node();
+  }
+
   /** The Vert.x instance in which the node runs. */
   public Vertx vertx() {
     return vertx;

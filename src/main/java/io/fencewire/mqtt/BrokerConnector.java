@@ -123,7 +123,7 @@ final class BrokerConnector {
           isFlapping()
               ? "the broker " + bridge.options().broker()
                   + " keeps closing the connection of client " + clientId
-                  + "; another bridge may use that id. Run one bridge for each broker, in one JVM of its node."
+                  + "; another bridge may use that id. Run one bridge for each broker."
                   + " Only if a second bridge has other routes, give it another client id"
               : "no connection to the broker " + bridge.options().broker() + ": " + reason);
     }

@@ -23,9 +23,9 @@ public final class MqttBridge {
 
   private final Vertx vertx;
   private final String deployment;
-  private final MqttBridgeVerticle verticle;
+  private final BridgeLeaseVerticle verticle;
 
-  private MqttBridge(Vertx vertx, String deployment, MqttBridgeVerticle verticle) {
+  private MqttBridge(Vertx vertx, String deployment, BridgeLeaseVerticle verticle) {
     this.vertx = vertx;
     this.deployment = deployment;
     this.verticle = verticle;
@@ -34,6 +34,8 @@ public final class MqttBridge {
   /**
    * Starts a bridge on a running node. It closes with the verticle that calls this. The start does not wait for the broker: the
    * bridge keeps trying, and the node's health has the cause {@link #HEALTH_CAUSE} while something is wrong.
+   *
+   * <p>If several JVMs of a clustered node start a bridge with one client id, one runs it. Another takes over when that one ends.
    *
    * @return fails with an {@link IllegalStateException} if the node has no {@code storage.directory}, if another bridge of the node
    *     in this JVM has this client id, or if vertx-mqtt is missing
@@ -55,7 +57,7 @@ public final class MqttBridge {
     MqttBridgeOptions copy = new MqttBridgeOptions(options);
     Vertx vertx = network.vertx();
     return network.applicationDirectory().compose(directory -> {
-      MqttBridgeVerticle verticle = new MqttBridgeVerticle(network, copy, directory);
+      BridgeLeaseVerticle verticle = new BridgeLeaseVerticle(network, copy, directory);
       return vertx.deployVerticle(verticle).map(id -> new MqttBridge(vertx, id, verticle));
     });
   }

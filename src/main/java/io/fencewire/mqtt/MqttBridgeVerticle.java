@@ -2,9 +2,7 @@ package io.fencewire.mqtt;
 
 import io.fencewire.api.PeerNetwork;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.shareddata.LocalMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,25 +23,21 @@ final class MqttBridgeVerticle extends VerticleBase {
   private final PeerNetwork network;
   private final MqttBridgeOptions options;
   private final Path stateFile;
-  private final LossReporter losses = new LossReporter(MqttBridgeVerticle::millis);
+  private final LossReporter losses;
   private final List<BridgePart> parts = new ArrayList<>();
   private final List<InboundSession> routeSessions = new ArrayList<>();
-  private final Promise<Void> stopped = Promise.promise();
   private long timer = -1;
 
-  MqttBridgeVerticle(PeerNetwork network, MqttBridgeOptions options, Path directory) {
+  MqttBridgeVerticle(
+      PeerNetwork network, MqttBridgeOptions options, Path stateFile, LossReporter losses) {
     this.network = network;
     this.options = options;
-    this.stateFile = directory.toAbsolutePath().resolve("mqtt-" + options.clientId() + ".json");
+    this.stateFile = stateFile;
+    this.losses = losses;
   }
 
   @Override
   public Future<?> start() {
-    Stream.concat(options.inbound().stream(), options.outbound().stream()).forEach(this::check);
-    if (runningBridges().putIfAbsent(stateFile.toString(), true) != null) {
-      throw new IllegalStateException("another MQTT bridge of this node has the client id '"
-          + options.clientId() + "'; give each its own");
-    }
     return BridgeStateFile.open(vertx, stateFile, losses, MqttBridgeVerticle::millis)
         .map(state -> {
           createParts(state);
@@ -51,24 +45,11 @@ final class MqttBridgeVerticle extends VerticleBase {
           timer = vertx.setPeriodic(TICK_MILLIS, due -> tick());
           tick();
           return null;
-        })
-        .onFailure(problem -> runningBridges().remove(stateFile.toString()));
+        });
   }
 
-  private static long millis() {
+  static long millis() {
     return System.nanoTime() / 1_000_000;
-  }
-
-  private LocalMap<String, Boolean> runningBridges() {
-    return vertx.sharedData().getLocalMap("fencewire.mqtt");
-  }
-
-  private void check(MqttRoute route) {
-    if (route.needsName() && !network.membership().isPrivate()) {
-      throw new IllegalArgumentException("the topic '" + route.topic()
-          + "' needs a member name, and only a private network has those");
-    }
-    var unused = network.topic(route.topicOf("name"));
   }
 
   private void createParts(BridgeStateFile state) {
@@ -103,25 +84,13 @@ final class MqttBridgeVerticle extends VerticleBase {
         .collect(Collectors.joining("; "));
   }
 
-  long lostCount() {
-    return losses.count();
-  }
-
-  Future<Void> stopped() {
-    return stopped.future();
-  }
-
   @Override
   public Future<?> stop() {
     vertx.cancelTimer(timer);
     // What is unfinished after the timeout is sent again at the next start.
     return withTimeout(parts.stream().map(BridgePart::drain).toList())
         .transform(drained -> withTimeout(parts.stream().map(BridgePart::close).toList()))
-        .transform(closed -> {
-          runningBridges().remove(stateFile.toString());
-          stopped.tryComplete();
-          return Future.succeededFuture();
-        });
+        .otherwiseEmpty();
   }
 
   private static Future<?> withTimeout(List<Future<Void>> steps) {

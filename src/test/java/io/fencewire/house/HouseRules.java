@@ -312,7 +312,7 @@ final class HouseRules {
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),
       room(
           CONNECTOR,
-          "AcknowledgementQueue BridgeContext BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
+          "AcknowledgementQueue BridgeContext BridgeLease BridgePart BridgeStateFile BrokerConnection BrokerConnector DropMonitor InboundPublisher InboundSession"
               + " LossReporter MqttBridge MqttBridgeOptions MqttMessageMapper OutboundReader OutboundSession ProblemReporter"),
       room("service.presence", "PeerRecorder"),
       room(
