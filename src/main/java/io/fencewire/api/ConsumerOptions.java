@@ -38,6 +38,7 @@ public final class ConsumerOptions {
   private Consumer<BooleanSupplier> endDelegate = check -> {};
   private Consumer<List<LogRange>> revocationDelegate = messages -> {};
   private @Nullable Handler<Throwable> exceptionHandler;
+  private boolean handlesOutages;
 
   /**
    * Creates the defaults. In a private network, the hubs are the nodes with the role of the key {@code publish.replicaRole}, or else
@@ -95,12 +96,23 @@ public final class ConsumerOptions {
    */
   public ConsumerOptions setExceptionHandler(Handler<Throwable> handler) {
     exceptionHandler = ArgumentCheck.given(handler, "handler");
+    handlesOutages = true;
+    return this;
+  }
+
+  /**
+   * Sets a handler like {@link #setExceptionHandler}, but only for the errors that are no {@link PeerException}, such as a refusal by all
+   * hubs. That no hub is available is then logged, and is a warning only after a minute. Each of the two methods replaces the other's handler.
+   */
+  public ConsumerOptions setRefusalHandler(Handler<Throwable> handler) {
+    exceptionHandler = ArgumentCheck.given(handler, "handler");
+    handlesOutages = false;
     return this;
   }
 
   InstanceSettings toSettings() {
     return new InstanceSettings(
-        hubs, concurrency, exceptionHandler, endDelegate, revocationDelegate);
+        hubs, concurrency, exceptionHandler, handlesOutages, endDelegate, revocationDelegate);
   }
 
   GroupMessage.Join toJoin(String group, String selector, boolean isBatched) {

@@ -6,6 +6,10 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
@@ -15,6 +19,7 @@ import io.fencewire.api.GroupStatus;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.group.GroupInstance;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ReaderMessage;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Consumer groups on simulated nodes. The hub may only read, like a relay, and the others are behind NAT. */
 @Tag("slow")
@@ -140,6 +146,42 @@ class ConsumerGroupTest {
       assertThat(log.lines())
           .filteredOn(line -> line.contains("can't join group 'db'"))
           .hasSize(1);
+    }
+  }
+
+  @Test
+  void withARefusalHandlerAnOutageAndItsEndAreLogged() {
+    start();
+    how.setRefusalHandler(errors::add);
+    consume(one, 1);
+    silence.close();
+    Logger logger = (Logger) LoggerFactory.getLogger(GroupInstance.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+    try {
+      hub.crash(true);
+      net.run(50);
+      assertThat(errors).isEmpty();
+      assertThat(log.list).map(ILoggingEvent::getLevel).containsExactly(Level.INFO);
+      net.run(60);
+      hub.start();
+      net.run(70);
+      assertThat(errors).isEmpty();
+      assertThat(log.list)
+          .map(ILoggingEvent::getLevel)
+          .containsExactly(Level.INFO, Level.WARN, Level.INFO);
+      assertThat(log.list.get(2).getFormattedMessage()).contains("has joined group 'db'");
+
+      hub.crash(true);
+      hub.groups = () -> List.of(GroupSpecs.of("other", "jobs", List.of(), options));
+      hub.start();
+      net.run(70);
+      assertThat(errors).isNotEmpty().allMatch(IllegalStateException.class::isInstance);
+    } finally {
+      logger.setLevel(null);
+      logger.detachAppender(log);
     }
   }
 

@@ -81,6 +81,7 @@ public final class GroupInstance<T> implements Subscription {
   private final int concurrency;
   private final Function<List<Message<T>>, Future<Void>> handler;
   private final @Nullable Handler<Throwable> exceptionHandler;
+  private final boolean handlesOutages;
   private final Consumer<BooleanSupplier> endDelegate;
   private final GroupRevocationReceiver revocations;
   private final JobRegistry.Handler jobs;
@@ -150,6 +151,7 @@ public final class GroupInstance<T> implements Subscription {
     this.revocations = new GroupRevocationReceiver(
         bus, ranges -> bus.run(application, () -> delegate.accept(ranges)));
     this.exceptionHandler = options.exceptionHandler();
+    this.handlesOutages = options.handlesOutages();
     this.jobs = JobRegistry.register(
         vertx,
         bus.addresses().node(),
@@ -236,9 +238,15 @@ public final class GroupInstance<T> implements Subscription {
             sessionJob = jobs.begin(context);
             isDraining = sessionJob == null;
             reportedKind = null;
-            outage.end();
+            if (outage.end()) {
+              LOG.info(
+                  "{}: has joined group '{}' at hub {}",
+                  bus.addresses().node(),
+                  client.join().group(),
+                  end.result().hub.brief());
+            }
             advance();
-          } else if (end.cause() instanceof PeerException && exceptionHandler == null) {
+          } else if (end.cause() instanceof PeerException && !handlesOutages) {
             logOutage(end.cause());
           } else if (end.cause() instanceof PeerException || !started.tryFail(end.cause())) {
             report(end.cause());
@@ -262,7 +270,8 @@ public final class GroupInstance<T> implements Subscription {
         && (!problem.getClass().equals(reportedKind) || now() - reportedAt >= REPORT_MILLIS)) {
       reportedKind = problem.getClass();
       reportedAt = now();
-      Handler<Throwable> taker = exceptionHandler;
+      Handler<Throwable> taker =
+          handlesOutages || !(problem instanceof PeerException) ? exceptionHandler : null;
       if (taker == null) {
         LOG.warn("{}: {}; retrying", bus.addresses().node(), problem.getMessage());
       } else {

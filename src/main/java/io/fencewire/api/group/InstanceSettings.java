@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values of a {@link ConsumerOptions} when an instance starts, except those that it sends to its hub.
  *
+ * @param handlesOutages whether the exception handler also gets each {@code PeerException}
  * @param endDelegate before each call it gets the check whether that call has timed out or lost its session
  * @param revocationDelegate gets the numbers of the group's revoked messages
  */
@@ -20,6 +21,7 @@ public record InstanceSettings(
     GroupHubList hubs,
     int concurrency,
     @Nullable Handler<Throwable> exceptionHandler,
+    boolean handlesOutages,
     Consumer<BooleanSupplier> endDelegate,
     Consumer<List<LogRange>> revocationDelegate) {
   /**
@@ -36,6 +38,7 @@ public record InstanceSettings(
         new GroupHubList(List.of(), new HubRole(role)),
         concurrency,
         exceptionHandler,
+        handlesOutages,
         endDelegate,
         revocationDelegate);
   }

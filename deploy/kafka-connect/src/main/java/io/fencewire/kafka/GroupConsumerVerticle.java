@@ -6,7 +6,6 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.Membership;
 import io.fencewire.api.Message;
 import io.fencewire.api.NotAdmittedException;
-import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.TopicPattern;
@@ -113,7 +112,7 @@ final class GroupConsumerVerticle extends VerticleBase {
         .setHubRole(settings.hubRole())
         .setConcurrency(settings.concurrency())
         .setMaxBatchSize(settings.batchSize())
-        .setExceptionHandler(this::cannotJoin);
+        .setRefusalHandler(listener::refused);
     Membership membership = network.membership();
     return settings.isPattern()
         ? network
@@ -124,14 +123,6 @@ final class GroupConsumerVerticle extends VerticleBase {
             .topic(settings.topic())
             .withHeaders()
             .consumeBatch(settings.group(), options, all -> add(membership, all));
-  }
-
-  private void cannotJoin(Throwable problem) {
-    if (problem instanceof PeerException) {
-      LOG.warn("{}; retrying", problem.getMessage());
-    } else {
-      listener.refused(problem);
-    }
   }
 
   private Future<Void> add(Membership membership, List<Message<Envelope<Buffer>>> messages) {
