@@ -37,7 +37,7 @@ final class BridgeLeaseVerticle extends VerticleBase {
     this.network = network;
     this.options = options;
     this.stateFile = directory.toAbsolutePath().resolve("mqtt-" + options.clientId() + ".json");
-    this.lease = new BridgeLease(network, options.clientId());
+    this.lease = new BridgeLease(network, options);
   }
 
   @Override

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 record BrokerAddress(String host, int port, boolean isTls) {
   private static final Pattern FORM =
       Pattern.compile("(?:([A-Za-z]+)://)?(?:\\[([0-9A-Fa-f:.]+)]|([\\w.-]+))(?::(\\d{1,5}))?/?");
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)localhost\\.?|127(\\.\\d+){3}|[0:]+:0*1");
 
   /** Parses a URL. Without a scheme it is plain TCP, and the schemes of other MQTT clients are accepted too. */
   static BrokerAddress parse(String text) {
@@ -34,6 +36,11 @@ record BrokerAddress(String host, int port, boolean isTls) {
       throw new IllegalArgumentException("the broker's port must be 1 to 65535, not " + port);
     }
     return new BrokerAddress(parts.group(2) != null ? parts.group(2) : parts.group(3), port, isTls);
+  }
+
+  /** Whether it names another broker on each machine. */
+  boolean isLoopback() {
+    return LOOPBACK.matcher(host).matches();
   }
 
   @Override

@@ -117,13 +117,14 @@ class ClusteredBridgeTest {
 
     AsyncMap<String, String> leases =
         await(node.network().vertx().sharedData().getAsyncMap(BridgeLease.MAP));
-    assertThat(await(leases.get("oslo/fencewire")))
+    String key = await(leases.keys()).iterator().next();
+    assertThat(await(leases.get(key)))
         .as("a holder is unique also among real JVMs")
         .matches("[0-9a-f-]{36}");
     // A renewal that is under way may overwrite the first attempt.
     String event = null;
     for (int i = 0; i < 20 && !"a leaves".equals(event); i++) {
-      await(leases.put("oslo/fencewire", "another JVM", 4_000));
+      await(leases.put(key, "another JVM", 4_000));
       event = events.poll(1, TimeUnit.SECONDS);
     }
     assertThat(event).isEqualTo("a leaves");

@@ -1,0 +1,31 @@
+package io.fencewire.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which JVMs of a node compete for one lease. */
+class BridgeLeaseTest {
+
+  private static String key(String broker, String machine) {
+    return BridgeLease.key("oslo", new MqttBridgeOptions(broker), List.of("127.0.0.1", machine));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "broker.example.org, 10.0.0.1, broker.example.org:1883, 10.0.0.2, true",
+    "10.0.0.1, 10.0.0.1, 10.0.0.1, 10.0.0.2, true",
+    "10.0.0.1, 10.0.0.1, 10.0.0.2, 10.0.0.2, false",
+    "127.0.0.1, 10.0.0.1, localhost, 10.0.0.1, true",
+    "127.0.0.1:1883, 10.0.0.1, 127.0.0.1:1884, 10.0.0.1, false",
+    "127.0.0.1, 10.0.0.1, 127.0.0.1, 10.0.0.2, false",
+    "LocalHost, 10.0.0.1, LocalHost, 10.0.0.2, false",
+    "[::1], 10.0.0.1, [::1], 10.0.0.2, false"
+  })
+  void onlyThoseWithOneBrokerDo(
+      String broker, String machine, String otherBroker, String otherMachine, boolean isShared) {
+    assertThat(key(broker, machine).equals(key(otherBroker, otherMachine))).isEqualTo(isShared);
+  }
+}
