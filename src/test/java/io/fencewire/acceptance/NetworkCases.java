@@ -289,6 +289,7 @@ final class NetworkCases {
         assertThat(jvm.identity()).isEqualTo(jvms.get(0).identity());
         assertThat(jvm.webSocketUrl()).isEmpty();
         await(jvm.network().membership().checkAdmitted());
+        assertThat(jvm.network().nodeName()).isEqualTo(jvm.name());
 
         Subscription check = jvm.network().addHealthCheck("printer", () -> "no paper");
         assertThat(await(jvm.health()).causes()).containsEntry("printer", "no paper");
