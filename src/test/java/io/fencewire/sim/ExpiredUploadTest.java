@@ -123,6 +123,10 @@ class ExpiredUploadTest {
     assertThat(flush(new PublishOptions())).isNotNull();
     assertThat(health()).containsOnlyKeys("loss");
     assertThat(flush(new PublishOptions().setAcceptLoss(true))).isNull();
+    net.run(1);
+    device.kill(true);
+    device.start();
+    net.run(20);
     assertThat(flush(new PublishOptions())).isNull();
     net.run(90);
     assertThat(row().causes()).isEmpty();

@@ -608,6 +608,7 @@ final class CopyLedger {
     log.tracked.removeAll(messages);
     log.reported.removeAll(messages);
     changed(log);
+    save.soon(); // else a crash would bring back a loss that was accepted
   }
 
   /** Batches of an own log, or the content of its files, may have left this node. */
