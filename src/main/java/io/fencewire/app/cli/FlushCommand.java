@@ -3,13 +3,11 @@ package io.fencewire.app.cli;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/** {@code fencewire flush}: waits for the copies of a running node's messages. */
+/** {@code fencewire flush}: waits for the copies of a running node's messages. It takes no topic, because a mistyped one would succeed. */
 @Command(
     name = "flush",
     description = {
@@ -20,9 +18,6 @@ import picocli.CommandLine.Parameters;
 public final class FlushCommand implements Callable<Integer> {
   @Mixin
   private final AdminPortMixin admin;
-
-  @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Only this topic.")
-  private @Nullable String topic;
 
   @Option(
       names = "--accept-loss",
@@ -38,9 +33,6 @@ public final class FlushCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     JsonObject request = JsonObject.of(
         "seconds", Math.max(1, admin.timeout().toSeconds()), "acceptLoss", acceptsLoss);
-    if (topic != null) {
-      request.put("topic", topic);
-    }
     admin.print(
         admin.client(AdminPortMixin.GRACE).post("/flush", request),
         done -> "no message or file waits for a copy");

@@ -49,10 +49,10 @@ class FlushCommandTest {
 
       fleet.hubs.forEach(hub -> await(hub.close()));
       await(device.network().topic(TOPIC).publish(Buffer.buffer("milk")));
-      CommandRun offline = flush(TOPIC, "--timeout=1s");
+      CommandRun offline = flush("--timeout=1s");
       assertThat(offline.code()).isOne();
       assertThat(offline.err()).contains("timed out after 1000 ms");
-      assertThat(flush("other", "--timeout=1s").code()).isZero();
+      assertThat(flush("orders/*").code()).as("a usage error").isEqualTo(2);
 
       for (int i = 0; i < 100; i++) {
         await(device.network().topic(TOPIC).publish(Buffer.buffer(new byte[50_000])));
