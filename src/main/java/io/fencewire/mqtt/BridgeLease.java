@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The right of one JVM of a clustered node to use a client id at a broker. It is an expiring entry in a map of the cluster.
+ * The right of one JVM of a clustered node to use a client id. It is an expiring entry in a map of the cluster.
  *
  * <p>A Vert.x lock would not do: a JVM that the cluster has expelled during a pause or a partition never learns that its lock is gone.
  */
@@ -20,50 +20,64 @@ final class BridgeLease {
 
   private static final long LEASE_MILLIS = 10_000;
 
-  private final PeerNetwork network;
-  private final Vertx vertx;
-  private final MqttBridgeOptions options;
-  // A deployment id would not do: each JVM counts those from 0.
-  private final String holder = UUID.randomUUID().toString();
-
-  BridgeLease(PeerNetwork network, MqttBridgeOptions options) {
-    this.network = network;
-    this.vertx = network.vertx();
-    this.options = options;
+  /** Who has the lease. */
+  enum Holder {
+    /** This JVM has it. */
+    THIS_JVM,
+    /** Another JVM bridges the same broker. */
+    OTHER_JVM,
+    /** Another JVM bridges another broker, so nobody bridges that of this one. */
+    OTHER_BROKER
   }
 
-  /** Takes or renews it, and completes with false if another JVM has it. If two succeed at once, the next call corrects that. */
-  Future<Boolean> claim() {
+  private final Vertx vertx;
+  private final String key;
+  private final BrokerAddress broker;
+  // A deployment id would not do: each JVM counts those from 0.
+  private final String jvm = UUID.randomUUID().toString();
+  // This JVM, and its broker at the last claim.
+  private String entry = jvm;
+
+  BridgeLease(PeerNetwork network, MqttBridgeOptions options) {
+    this.vertx = network.vertx();
+    this.key = network.nodeName() + "/" + options.clientId();
+    this.broker = options.broker();
+  }
+
+  /** Takes or renews it, unless another JVM has it. If two succeed at once, the next call corrects that. */
+  Future<Holder> claim() {
     if (!vertx.isClustered()) {
-      return Future.succeededFuture(true);
+      return Future.succeededFuture(Holder.THIS_JVM);
     }
-    return key()
-        .compose(key -> leases()
-            .compose(leases -> leases
-                .putIfAbsent(key, holder, LEASE_MILLIS)
-                .compose(present -> holder.equals(present)
-                    ? leases.put(key, holder, LEASE_MILLIS).map(true)
-                    : Future.succeededFuture(present == null))));
+    // The addresses are read each time, so that the JVMs of one machine still agree after a change.
+    return vertx
+        .executeBlocking(() -> describe(broker, addressesOfThisMachine()), false)
+        .compose(place -> leases().compose(leases -> claim(leases, " " + place)));
+  }
+
+  private Future<Holder> claim(AsyncMap<String, String> leases, String place) {
+    entry = jvm + place;
+    return leases.putIfAbsent(key, entry, LEASE_MILLIS).compose(present -> {
+      if (present == null) {
+        return Future.succeededFuture(Holder.THIS_JVM);
+      }
+      return present.startsWith(jvm)
+          ? leases.put(key, entry, LEASE_MILLIS).map(Holder.THIS_JVM)
+          : Future.succeededFuture(
+              present.endsWith(place) ? Holder.OTHER_JVM : Holder.OTHER_BROKER);
+    });
   }
 
   /** Lets another JVM take over before it expires. */
   Future<?> release() {
     return vertx.isClustered()
-        ? key().compose(key -> leases().compose(leases -> leases.removeIfPresent(key, holder)))
+        ? leases().compose(leases -> leases.removeIfPresent(key, entry))
         : Future.succeededFuture();
   }
 
-  /** The addresses are read each time, so that the JVMs of one machine still agree after a change. */
-  private Future<String> key() {
-    return vertx.executeBlocking(
-        () -> key(network.nodeName(), options, addressesOfThisMachine()), false);
-  }
-
-  /** A broker on loopback is another one on each machine, and each needs its bridge. */
-  static String key(String node, MqttBridgeOptions options, List<String> machine) {
-    BrokerAddress broker = options.broker();
-    return node + " " + options.clientId() + " "
-        + (broker.isLoopback() ? machine + ":" + broker.port() : broker);
+  /** A text that two JVMs share if they have the same broker. One on loopback is another on each machine. */
+  static String describe(BrokerAddress broker, List<String> machine) {
+    return broker.isLoopback() ? machine + ":" + broker.port() : broker.toString();
   }
 
   /** Host names would not do, because the machines of one image may share theirs. */

@@ -27,6 +27,8 @@ final class BridgeLeaseVerticle extends VerticleBase {
   private final LossReporter losses = new LossReporter(MqttBridgeVerticle::millis);
   private final ProblemReporter problem =
       new ProblemReporter(MqttBridgeVerticle::millis, "one JVM of this node runs the bridge again");
+  private final ProblemReporter conflict =
+      new ProblemReporter(MqttBridgeVerticle::millis, "the broker of this JVM is bridged again");
   private final Promise<Void> stopped = Promise.promise();
   private Future<?> step = Future.succeededFuture();
   private @Nullable String deployment;
@@ -52,7 +54,9 @@ final class BridgeLeaseVerticle extends VerticleBase {
         bridgesOfThisJvm().remove(stateFile.toString());
       } else if (vertx.isClustered()) {
         network.addHealthCheck(
-            MqttBridge.HEALTH_CAUSE, () -> problem.stream().collect(Collectors.joining()));
+            MqttBridge.HEALTH_CAUSE,
+            () -> Stream.concat(problem.stream(), conflict.stream())
+                .collect(Collectors.joining("; ")));
         timer = vertx.setPeriodic(CLAIM_MILLIS, due -> tick());
       }
     });
@@ -82,7 +86,16 @@ final class BridgeLeaseVerticle extends VerticleBase {
   }
 
   private Future<?> claim() {
-    return lease.claim().compose(isHeld -> isHeld ? run() : standBy());
+    return lease.claim().compose(holder -> {
+      if (holder == BridgeLease.Holder.OTHER_BROKER) {
+        conflict.set("the broker " + options.broker()
+            + " of this JVM is not bridged, because another JVM of this node uses the client id '"
+            + options.clientId() + "' for another broker. Give each broker its own mqtt.clientId");
+      } else {
+        conflict.clear();
+      }
+      return holder == BridgeLease.Holder.THIS_JVM ? run() : standBy();
+    });
   }
 
   private Future<Void> run() {

@@ -35,7 +35,7 @@ public final class MqttBridge {
    * Starts a bridge on a running node. It closes with the verticle that calls this. The start does not wait for the broker: the
    * bridge keeps trying, and the node's health has the cause {@link #HEALTH_CAUSE} while something is wrong.
    *
-   * <p>If several JVMs of a clustered node start a bridge with one broker and client id, one runs it. Another takes over when that one ends.
+   * <p>If several JVMs of a clustered node start a bridge with one client id, one runs it. Another takes over when that one ends.
    *
    * @return fails with an {@link IllegalStateException} if the node has no {@code storage.directory}, if another bridge of the node
    *     in this JVM has this client id, or if vertx-mqtt is missing

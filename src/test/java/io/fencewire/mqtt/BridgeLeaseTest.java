@@ -6,11 +6,11 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which JVMs of a node compete for one lease. */
+/** Which JVMs of a node have the same broker. */
 class BridgeLeaseTest {
 
-  private static String key(String broker, String machine) {
-    return BridgeLease.key("oslo", new MqttBridgeOptions(broker), List.of("127.0.0.1", machine));
+  private static String describe(String broker, String machine) {
+    return BridgeLease.describe(BrokerAddress.parse(broker), List.of("127.0.0.1", machine));
   }
 
   @ParameterizedTest
@@ -24,8 +24,9 @@ class BridgeLeaseTest {
     "LocalHost, 10.0.0.1, LocalHost, 10.0.0.2, false",
     "[::1], 10.0.0.1, [::1], 10.0.0.2, false"
   })
-  void onlyThoseWithOneBrokerDo(
+  void loopbackIsAnotherBrokerOnEachMachine(
       String broker, String machine, String otherBroker, String otherMachine, boolean isShared) {
-    assertThat(key(broker, machine).equals(key(otherBroker, otherMachine))).isEqualTo(isShared);
+    assertThat(describe(broker, machine).equals(describe(otherBroker, otherMachine)))
+        .isEqualTo(isShared);
   }
 }

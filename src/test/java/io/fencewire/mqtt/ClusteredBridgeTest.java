@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.PortAllocator;
 import io.fencewire.TestCluster;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
@@ -120,7 +121,7 @@ class ClusteredBridgeTest {
     String key = await(leases.keys()).iterator().next();
     assertThat(await(leases.get(key)))
         .as("a holder is unique also among real JVMs")
-        .matches("[0-9a-f-]{36}");
+        .matches("[0-9a-f-]{36} .+");
     // A renewal that is under way may overwrite the first attempt.
     String event = null;
     for (int i = 0; i < 20 && !"a leaves".equals(event); i++) {
@@ -129,6 +130,22 @@ class ClusteredBridgeTest {
     }
     assertThat(event).isEqualTo("a leaves");
     assertThat(next()).isEqualTo("a connects");
+  }
+
+  @Test
+  void aStandbySaysSoIfNobodyBridgesItsBroker() throws Exception {
+    startBridge(startNode("oslo", "a"), "a");
+    assertThat(next()).isEqualTo("a connects");
+    Node second = startNode("oslo", "b");
+    MqttBridge standby = startBridge(second, "b");
+    assertThat(await(second.health()).causes()).doesNotContainKey("mqtt");
+    await(standby.close());
+
+    await(MqttBridge.start(
+        second.network(),
+        new MqttBridgeOptions("127.0.0.1:" + PortAllocator.reserve())
+            .addOutbound("commands", "cmd/#")));
+    assertThat(await(second.health()).causes().get("mqtt")).contains("is not bridged");
   }
 
   @Test
