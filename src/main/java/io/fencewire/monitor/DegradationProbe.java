@@ -94,7 +94,7 @@ public final class DegradationProbe {
     return messages == 0
         ? ""
         : messages + (messages == 1 ? " own message was" : " own messages were")
-            + " deleted without a copy; a flush with acceptLoss names the loss, and accepts it";
+            + " deleted without a confirmed copy; a flush with acceptLoss or --accept-loss names the loss, and accepts it";
   }
 
   private static Future<String> stuckRules(NodeBus bus) {

@@ -458,7 +458,7 @@ final class CopyWaitQueue {
       if (count > 0) {
         String advice = isAccepted || !waiter.isFlush()
             ? ""
-            : ". Later flushes fail too, until one accepts the loss with acceptLoss";
+            : ". Later flushes fail too, until one accepts the loss with acceptLoss or --accept-loss";
         fail(waiter, cause + why + advice, count);
       }
     });
