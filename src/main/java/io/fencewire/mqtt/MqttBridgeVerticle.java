@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the parts of one MQTT bridge on one event loop, and gives them their clock.
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  * would otherwise hold up all others. One more connection carries the outbound messages, and the broker's count of its drops.
  */
 final class MqttBridgeVerticle extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(MqttBridge.class);
+
   private static final long TICK_MILLIS = 1_000;
   private static final long CLOSE_MILLIS = 2_000;
 
@@ -87,13 +91,17 @@ final class MqttBridgeVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     vertx.cancelTimer(timer);
-    // What is unfinished after the timeout is sent again at the next start.
     return withTimeout(parts.stream().map(BridgePart::drain).toList())
-        .transform(drained -> withTimeout(parts.stream().map(BridgePart::close).toList()))
-        .otherwiseEmpty();
+        .compose(drained -> withTimeout(parts.stream().map(BridgePart::close).toList()));
   }
 
+  /** It logs a failure and succeeds, because the bridge must stop all the same. */
   private static Future<?> withTimeout(List<Future<Void>> steps) {
-    return Future.join(steps).timeout(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    return Future.join(steps)
+        .timeout(CLOSE_MILLIS, TimeUnit.MILLISECONDS)
+        .onFailure(problem -> LOG.info(
+            "MQTT bridge: it stops with unfinished work, which is sent again at the next start: {}",
+            problem.toString()))
+        .otherwiseEmpty();
   }
 }
