@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.EventLoopBudget;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.HistoryMessage.AskKept;
@@ -34,7 +35,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -231,13 +231,12 @@ final class PublishClient {
 
   /** Holds back new messages during a registration. That may need a thread which awaits a publish, so it has a timeout. */
   <T> Future<T> pauseDuring(Future<T> registration) {
-    Promise<Void> ended = VertxInternals.promise(context);
     pauses.incrementAndGet();
-    ended.future().timeout(PAUSE_MILLIS, TimeUnit.MILLISECONDS).onComplete(either -> {
+    FutureLoops.withTimeout(context, registration, PAUSE_MILLIS).onComplete(either -> {
       pauses.decrementAndGet();
       addSubmitted();
     });
-    return registration.onComplete(done -> ended.complete());
+    return registration;
   }
 
   private void wake() {
@@ -278,8 +277,7 @@ final class PublishClient {
     if (messages.isEmpty()) {
       waiting.remove(topic);
     } else {
-      sendBatch(topic, messages)
-          .timeout(BATCH_MILLIS, TimeUnit.MILLISECONDS)
+      FutureLoops.withTimeout(context, sendBatch(topic, messages), BATCH_MILLIS)
           .onComplete(written -> context.runOnContext(turn -> next(topic, messages)));
     }
   }

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -34,6 +35,16 @@ public final class FutureLoops {
     Promise<Void> due = Promise.promise();
     vertx.setTimer(millis, fired -> due.complete());
     return due.future();
+  }
+
+  /**
+   * The same result, or a {@link java.util.concurrent.TimeoutException}, on this context. {@link Future#timeout} alone would set
+   * the timer of a future without a context on Netty's global thread, and call the listeners there.
+   */
+  public static <T> Future<T> withTimeout(Context context, Future<T> step, long millis) {
+    Promise<T> onContext = VertxInternals.promise(context);
+    step.onComplete(onContext);
+    return onContext.future().timeout(millis, TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,11 +173,11 @@ public final class JobRegistry implements Shareable, Closeable {
     synchronized (this) {
       millis = limit.toMillis();
     }
-    Promise<Void> ended = VertxInternals.promise(vertx.getOrCreateContext());
-    Future.join(running.stream().map(job -> job.ended.future()).toList())
-        .onComplete(all -> ended.complete());
+    Future<Void> ended = Future.join(
+            running.stream().map(job -> job.ended.future()).toList())
+        .transform(all -> Future.succeededFuture());
     return ShutdownWaitTracker.record(
-            vertx, millis, ended.future().timeout(millis, TimeUnit.MILLISECONDS))
+            vertx, millis, FutureLoops.withTimeout(vertx.getOrCreateContext(), ended, millis))
         .otherwise(timeout -> {
           List<Job> late = running.stream().filter(Job::end).toList();
           if (!late.isEmpty()) {

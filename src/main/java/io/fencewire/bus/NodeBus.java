@@ -694,6 +694,11 @@ public final class NodeBus {
     }
   }
 
+  /** The same, but it fails after a timeout. */
+  public <T> Future<T> callWithin(long timeoutMillis, Supplier<Future<T>> call) {
+    return call(call).timeout(timeoutMillis, TimeUnit.MILLISECONDS);
+  }
+
   /**
    * The same result, completed on the caller's context while that runs. The future has no context
    * itself, so it takes listeners after Vert.x has closed.

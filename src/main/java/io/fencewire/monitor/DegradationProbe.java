@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Finds why a running node needs an operator. Health and metrics both show its result for this JVM. */
 public final class DegradationProbe {
@@ -51,8 +50,7 @@ public final class DegradationProbe {
   /** No other check would show that an application hangs. */
   private static Future<String> applicationSummary(NodeBus bus, List<Future<String>> findings) {
     return Future.all(findings.stream()
-            .map(finding -> bus.call(() -> finding)
-                .timeout(PartClient.ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+            .map(finding -> bus.callWithin(PartClient.ANSWER_MILLIS, () -> finding)
                 .otherwise("the application's check does not answer"))
             .toList())
         .map(all -> HealthRegistry.summary(
@@ -113,8 +111,7 @@ public final class DegradationProbe {
 
   /** A check may run on an event loop that is blocked. */
   private static Future<String> findings(NodeBus bus, HealthRegistry.Subject subject) {
-    return bus.call(() -> bus.health().findings(subject))
-        .timeout(PartClient.ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+    return bus.callWithin(PartClient.ANSWER_MILLIS, () -> bus.health().findings(subject))
         .map(HealthRegistry::summary);
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -86,9 +86,8 @@ record DialHandler(
           "too many host names are being looked up; the limit is " + HostResolver.PENDING_MAX);
       return;
     }
-    resolver
-        .resolve(host)
-        .timeout(Math.max(1, server.dialNanos() / 1_000_000), TimeUnit.MILLISECONDS)
+    FutureLoops.withTimeout(
+            context, resolver.resolve(host), Math.max(1, server.dialNanos() / 1_000_000))
         .onComplete(found -> context.runOnContext(turn -> attempt.begin(found)));
   }
 

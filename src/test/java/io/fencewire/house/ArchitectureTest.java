@@ -47,6 +47,7 @@ class ArchitectureTest {
       HouseRules.NO_CYCLES,
       HouseRules.API_PARTS_HAVE_NO_CYCLES,
       HouseRules.API_PARTS_STAY_BEHIND_THE_API,
+      HouseRules.TIMEOUTS_HAVE_A_CONTEXT,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
 
@@ -241,6 +242,10 @@ class ArchitectureTest {
             "api",
             "Object f(io.fencewire.bus.message.ServerAnswer.ServerStats s) { return s.counters(); }"),
         breach(HouseRules.ATTACKERS_ARE_STRANGERS, "attack", "io.fencewire.peer.PeerId x;"),
+        breach(
+            HouseRules.TIMEOUTS_HAVE_A_CONTEXT,
+            "api",
+            "Object f(io.vertx.core.Future<?> a) { return a.timeout(1, null); }"),
         breach(
             HouseRules.NOBODY_SLEEPS, "app.cli", "void f() throws Exception { Thread.sleep(1); }"),
         breach(

@@ -593,6 +593,17 @@ final class HouseRules {
           Pattern.compile(".*\\.CursorWait\\.(<init>|of|when|on|withDeadline|then)")))
       .because("one file says whom a stalled cursor waits for");
 
+  /** A node closes also if its event loops are blocked, and a connector has only the public API. */
+  static final ArchRule TIMEOUTS_HAVE_A_CONTEXT = noClasses()
+      .that()
+      .haveNameNotMatching(
+          "io\\.fencewire\\.(Node|bus\\.(FutureLoops|NodeBus)|" + CONNECTOR + "\\..*)")
+      .should()
+      .accessTargetWhere(
+          accessTo("calls Future.timeout", Pattern.compile("io\\.vertx\\.core\\.Future\\.timeout")))
+      .because(
+          "a future without a context times out on a thread of Netty; use FutureLoops.withTimeout");
+
   static final ArchRule NOBODY_SLEEPS = noClasses()
       .should()
       .accessTargetWhere(describe("sleeps", HouseRules::isSleep))

@@ -11,6 +11,7 @@ import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.EventBusInternals;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
@@ -29,7 +30,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -453,7 +453,7 @@ final class EventBusSender {
     Promise<Void> empty = VertxInternals.promise(context);
     drained = empty;
     advanceSoon();
-    return empty.future().timeout(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    return FutureLoops.withTimeout(context, empty.future(), DRAIN_MILLIS);
   }
 
   private static void abandon(Outgoing one) {

@@ -6,6 +6,7 @@ import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.api.table.ConfiguredTableRunner;
 import io.fencewire.api.table.TableHandle;
 import io.fencewire.api.table.TableKey;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -13,14 +14,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,7 @@ final class JsonTableCommands {
       new LinkedHashMap<>(16, 0.75f, true); // by last use
   // The open tables that only scoped tokens have asked for.
   private final Set<Name> scoped = new HashSet<>();
-  // A timeout ends a query on another thread.
-  private final Map<Name, Integer> waitingQueries = new ConcurrentHashMap<>();
+  private final Map<Name, Integer> waitingQueries = new HashMap<>();
 
   /** Identifies a table. A topic may have several. */
   private record Name(
@@ -99,13 +98,14 @@ final class JsonTableCommands {
   }
 
   private Future<Void> readable(Name name, TableHandle<Buffer> table) {
-    return table.readable().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).recover(problem -> {
-      if (problem instanceof TimeoutException) {
-        return Future.succeededFuture();
-      }
-      close(name); // the next command opens it again
-      return Future.failedFuture(problem);
-    });
+    return FutureLoops.withTimeout(vertx.getOrCreateContext(), table.readable(), TIMEOUT.toMillis())
+        .recover(problem -> {
+          if (problem instanceof TimeoutException) {
+            return Future.succeededFuture();
+          }
+          close(name); // the next command opens it again
+          return Future.failedFuture(problem);
+        });
   }
 
   /** The node logs and counts a failed save. */

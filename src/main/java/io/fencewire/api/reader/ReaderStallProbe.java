@@ -1,13 +1,12 @@
 package io.fencewire.api.reader;
 
-import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.FutureLoops;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ final class ReaderStallProbe {
 
   /** Why it is stuck; empty if it is not. At most one task waits on the reader's context. */
   synchronized Future<String> ask() {
-    Promise<String> caller = VertxInternals.promise(context.owner().getOrCreateContext());
+    Promise<String> caller = Promise.promise();
     callers.add(caller);
     if (askedAt == null) {
       askedAt = nanoTime.getAsLong();
@@ -43,9 +42,8 @@ final class ReaderStallProbe {
         answered(found).forEach(one -> one.complete(found));
       });
     }
-    return caller
-        .future()
-        .timeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+    return FutureLoops.withTimeout(
+            context.owner().getOrCreateContext(), caller.future(), ANSWER_MILLIS)
         .otherwise(late -> timedOut(caller));
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.TokenMessage.ExchangeTokens;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,9 +157,7 @@ final class SharedTokenReplicator {
 
   /** The result says why the set is not saved; it is empty if it is. */
   private Future<String> save(Instant now) {
-    return store
-        .sync(now)
-        .timeout(SAVE_MILLIS, TimeUnit.MILLISECONDS)
+    return FutureLoops.withTimeout(vertx.getOrCreateContext(), store.sync(now), SAVE_MILLIS)
         .map("")
         .otherwise(cause -> "it has the change only in memory: " + cause.getMessage());
   }

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -105,8 +104,7 @@ final class MessageTraceService {
     Buffer request =
         Buffer.buffer().appendByte((byte) DeviceCodec.QUERY).appendBuffer(step.toBuffer());
     List<Future<HubAnswer>> answers = new ArrayList<>();
-    answers.add(answer(
-        self, bus.call(() -> step(step)).timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
+    answers.add(answer(self, bus.callWithin(TIMEOUT.toMillis(), () -> step(step))));
     others
         .sources()
         .forEach(source -> answers.add(

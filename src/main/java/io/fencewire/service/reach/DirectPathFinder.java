@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
@@ -24,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,7 +113,7 @@ final class DirectPathFinder {
     RunningAttempt running = attempts.get(peer);
     Future<?> ended = running == null || scheduler.hasFailed(peer)
         ? Future.succeededFuture()
-        : running.end.future().timeout(STREAM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        : FutureLoops.withTimeout(context, running.end.future(), STREAM_WAIT_MILLIS);
     return ended.transform(either -> neighbours.connectionsOf(peer)).map(this::hasDirect);
   }
 
