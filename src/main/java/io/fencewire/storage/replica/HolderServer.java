@@ -336,7 +336,7 @@ public final class HolderServer {
               one.table() == null && isBeyondCatalog(log, one, null) && mayName(one.replica()))
           .toList();
       boolean isArriving = log.isInFlight(log.lastKnown(), node.clock().now());
-      if (request.mayWait() && (isArriving || node.pulls().isFetching(log))) {
+      if (request.mayWait() && (isArriving || node.pulls().willFetch(log))) {
         isPending |= !found.isEmpty();
       } else {
         name(log, found);

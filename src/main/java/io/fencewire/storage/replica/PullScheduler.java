@@ -210,6 +210,12 @@ public final class PullScheduler {
     return incomplete.contains(log);
   }
 
+  /** The same, also for batches that it has left to gossip for now. It looks at each listing. */
+  boolean willFetch(LogIndex log) {
+    return store.disk() != null
+        && log.listings().stream().anyMatch(listing -> !lacking(log, listing, 1).isEmpty());
+  }
+
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
   public void gained(LogIndex log, long number) {
     SourceQueue source = inFlight.get(log);

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,18 @@ class EarlierRunsTest {
     receive(SECOND, 2);
     receive(SECOND, 3);
     assertThat(ask(true)).isEqualTo(NOTHING);
+  }
+
+  @Test
+  void itIsPendingBetweenGossipAndThePull() {
+    receive(SECOND, 1);
+    engine.setTime(TimeUnit.MILLISECONDS.toNanos(900));
+    list(List.of(entry(SECOND, 3), entry(THIRD, 1)));
+
+    // Gossip's second is over, and the pull's next attempt is not due yet.
+    engine.setTime(TimeUnit.MILLISECONDS.toNanos(1_100));
+    engine.run();
+    assertThat(ask(true)).isEqualTo(PENDING);
   }
 
   @Test
