@@ -52,6 +52,7 @@ final class MatrixChecker {
   private long lastReceivedAt;
   private long authorReachableSince = Long.MAX_VALUE;
   private long progressAt;
+  private long restartedAt;
 
   MatrixChecker(MatrixNetwork network, ConsumerKind kind) {
     this.network = network;
@@ -104,6 +105,7 @@ final class MatrixChecker {
 
   /** A process of the consumer has started. A reader may repeat; a replay and a table begin again. */
   void restarted() {
+    restartedAt = world.now();
     newest = null;
     repeatable.addAll(received);
     if (!isDurable() || network.reader.journal.folder() == null) {
@@ -150,6 +152,18 @@ final class MatrixChecker {
     } else if (!isDurable()) {
       world.fail("X4", name(id) + " is delivered after its gap");
     }
+    if (isFromFormerHubProcess()) { // the new process begins at its saved offsets
+      newest = null;
+      repeatable.add(id);
+    }
+  }
+
+  /** Whether a group's message that arrives now was on its way when its hub restarted. */
+  private boolean isFromFormerHubProcess() {
+    return kind == ConsumerKind.GROUP
+        && world.now() - restartedAt < SECOND
+        && network.consumer != network.reader
+        && !network.reader.isConnectedTo(network.consumer.node);
   }
 
   void deadLetter(MessageId id) {
