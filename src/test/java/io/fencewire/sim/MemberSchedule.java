@@ -54,6 +54,9 @@ public final class MemberSchedule implements Schedule {
   /** After a disconnect, what a replica has listed holds back gaps for this long. */
   private static final long GRACE_NANOS = 35 * SECOND;
 
+  /** A failed search for a route to a replica, and the 10 s for which a round then waits for its first listing. */
+  private static final long UNLISTED_NANOS = 15 * SECOND;
+
   /** What the owner does to the suspect. */
   private enum Sanction {
     REMOVE,
@@ -351,7 +354,10 @@ public final class MemberSchedule implements Schedule {
       boolean isCalm = !faults.hasFaults()
           && sanction == Sanction.REMOVE
           && network.members.stream().noneMatch(one -> one.host.node.cluster().isClustered());
-      long deadline = world.now() + (isCalm ? AGREE_NANOS - SECOND : PATIENCE_NANOS);
+      // A neighbour that ignores the policy may name the removed member as a holder. The policy
+      // need not list that identity, so the others can't always tell it from an absent replica.
+      long calmNanos = AGREE_NANOS + (network.neighbour.ignoresPolicy() ? UNLISTED_NANOS : 0);
+      long deadline = world.now() + (isCalm ? calmNanos - SECOND : PATIENCE_NANOS);
       network.await("M5", deadline - world.now(), () -> {
         Set<Integer> missing = new TreeSet<>(promised);
         missing.removeAll(
