@@ -6,7 +6,9 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.replica.LocalStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 
 /**
  * One random course of a small network: what is said, what breaks, and in the end everything heals.
@@ -503,12 +506,37 @@ final class GossipSchedule {
               && !unknown
               && number <= entry.getValue().lastKey();
           number++) {
-        if (!bad.contains(log + " " + number)) {
+        if (!bad.contains(log + " " + number) && !isUndetectable(listener, log, number)) {
           return "lost in silence at the end: " + log + " " + number + " of "
               + entry.getValue().lastKey();
         }
       }
     }
     return "";
+  }
+
+  /**
+   * Whether a log's tail from this message on was lost on its way to a subscriber's node, and no peer
+   * has it any more. No batch can then prove a gap.
+   */
+  private boolean isUndetectable(Listener listener, LogId log, long number) {
+    PeerId id = listener.reader.node.id;
+    List<Node> here = world.nodes.stream().filter(node -> node.id.equals(id)).toList();
+    return small
+        && lossy
+        && !listener.all
+        && !log.author().equals(id)
+        && here.stream().allMatch(node -> node.lastArrived.getOrDefault(log, 0L) < number)
+        && here.stream()
+            .flatMap(node -> node.wires().map(wire -> wire.other(node)))
+            .noneMatch(peer -> holdsFrom(peer, log, number));
+  }
+
+  /** Whether a node's cache has this message of a log, or a later one. */
+  private static boolean holdsFrom(Node node, LogId log, long number) {
+    LocalStore store = node.replication().store();
+    return LongStream.rangeClosed(1, store.highest(log))
+        .mapToObj(batch -> store.inMemory(log, batch))
+        .anyMatch(held -> held != null && held.batch().first() + held.batch().count() > number);
   }
 }

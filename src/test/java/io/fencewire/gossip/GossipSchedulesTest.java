@@ -30,7 +30,9 @@ class GossipSchedulesTest {
     "447, a publish times out behind slow signatures",
     "459, a gap waits for a JVM that has left and for the second JVM of a peer",
     "1012, a validator times out at the start of a log",
-    "1527, a transaction times out before it is published"
+    "1527, a transaction times out before it is published",
+    "13842, only a node that is no peer still has a lost last batch",
+    "966261984, the last batch of a log is lost and then evicted everywhere"
   })
   @Tag("slow")
   void aRareScheduleKeepsThePromise(long seed, String what) {

@@ -328,6 +328,10 @@ final class GossipWorld {
         End there = other();
         if (there.node.ends.containsKey(there.connection.token())) {
           there.brought += size;
+          if (message instanceof Batch arrived) {
+            there.node.lastArrived.merge(
+                arrived.log(), arrived.first() + arrived.count() - 1, Math::max);
+          }
           if (there.node.plain) {
             there.node.received.add(message);
           }
@@ -350,6 +354,9 @@ final class GossipWorld {
     final PeerId id;
     final List<WireMessage> sent = new ArrayList<>();
     final List<WireMessage> received = new ArrayList<>();
+
+    /** The highest message of each log that a wire has brought, whatever became of it. */
+    final Map<LogId, Long> lastArrived = new HashMap<>();
 
     /** Nodes that its sync requests reach on demand, without a wire. */
     final List<Node> dialable = new ArrayList<>();
