@@ -478,7 +478,11 @@ final class BatchSender {
         ? known.mayReport(now)
         : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now)) {
       control.announce(log, now);
-    } else if (known.hasOtherSource() && !ours && link.forwardsAll() && isLone(entry)) {
+    } else if (known.hasOtherSource()
+        && !ours
+        && link.forwardsAll()
+        && isLone(entry)
+        && !entry.cameFromAuthorOrEdge()) {
       if (control.announceOrSample(log, now)) {
         known.postponed(entry.number());
       }

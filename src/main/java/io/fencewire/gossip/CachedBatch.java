@@ -196,6 +196,12 @@ final class CachedBatch {
     return holders.contains(link);
   }
 
+  /** Whether its author or an edge node has sent it. Then this may be the only full node that has it. */
+  boolean cameFromAuthorOrEdge() {
+    return holders.stream()
+        .anyMatch(link -> link.filter() != null || log.id().author().equals(link.peer()));
+  }
+
   /** This link has sent it, too. */
   void alsoFrom(GossipLink link) {
     if (!holders.contains(link)) {
