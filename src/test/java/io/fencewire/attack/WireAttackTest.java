@@ -42,7 +42,9 @@ class WireAttackTest {
   /** What may be the beginning of something ends with the handshake's 3 s. */
   private static final long DEADLINE_MILLIS = 5_000;
 
-  private static final int BATCH_MAX = 131_564;
+  /** The longest batch is that of a device with a name. */
+  private static final int BATCH_MAX = 131_607;
+
   private static final int HELLO_BYTES = 53;
   private static final int RESPONSE_BYTES = 395;
 
