@@ -694,7 +694,7 @@ public final class NodeBus {
     }
   }
 
-  /** The same, but it fails after a timeout. */
+  /** Runs a {@link #call}, and fails it on the caller's context if it has no result in time. */
   public <T> Future<T> callWithin(long timeoutMillis, Supplier<Future<T>> call) {
     return call(call).timeout(timeoutMillis, TimeUnit.MILLISECONDS);
   }

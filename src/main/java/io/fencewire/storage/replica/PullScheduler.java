@@ -210,7 +210,7 @@ public final class PullScheduler {
     return incomplete.contains(log);
   }
 
-  /** The same, also for batches that it has left to gossip for now. It looks at each listing. */
+  /** Whether the directory lacks listed batches of a log. Unlike {@link #isFetching}, this counts those that are left to gossip for now. */
   boolean willFetch(LogIndex log) {
     return store.disk() != null
         && log.listings().stream().anyMatch(listing -> !lacking(log, listing, 1).isEmpty());
