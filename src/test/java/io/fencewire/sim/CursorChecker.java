@@ -24,9 +24,6 @@ final class CursorChecker {
   /** How long a connected replica may take to list what it stores. */
   private static final long LISTING_NANOS = 3 * SECOND;
 
-  /** A gap may rest on a round of 10 s ago. Only a round lists an edge node's copy of a batch that this node has had. */
-  private static final long ROUND_LISTING_NANOS = LISTING_NANOS + 10 * SECOND;
-
   /** How long an evicted segment may stay on disk. */
   private static final long DELETION_NANOS = 1_100 * MILLI;
 
@@ -148,7 +145,7 @@ final class CursorChecker {
         if (batch.log().equals(gap.log())
             && batch.first() <= gap.to()
             && batch.first() + batch.count() > gap.from()
-            && wasAvailable(gap, holder, record)) {
+            && wasAvailable(holder, record)) {
           wrongGap(gap, holder, record);
         }
       }
@@ -176,14 +173,13 @@ final class CursorChecker {
   }
 
   /** Whether the record was within reach at the earliest time at which the gap can have been declared. */
-  private boolean wasAvailable(Gap gap, ReplicaHost holder, BatchRecord record) {
+  private boolean wasAvailable(ReplicaHost holder, BatchRecord record) {
     long declaredAt = Math.max(openedAt, backlogSince() - DELIVERY_NANOS);
     if (holder == host) {
       return record.storedAt() < declaredAt;
     }
     long since = Math.max(record.storedAt(), reachesAll ? 0 : host.connectedSince(holder));
-    boolean needsRound = holder.node.isEdge() && gap.reason() == Gap.Reason.TOO_LATE;
-    return since < declaredAt - (needsRound ? ROUND_LISTING_NANOS : LISTING_NANOS);
+    return since < declaredAt - LISTING_NANOS;
   }
 
   /** D2: it is not caught up before it has what its own disk had when it opened. */

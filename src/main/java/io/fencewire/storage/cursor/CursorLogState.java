@@ -61,6 +61,9 @@ final class CursorLogState {
   @Nullable
   SyncRound round;
 
+  /** Whether that hole has had its repeated round. It gets only one, or a slow subscriber might never pass it. */
+  boolean isRoundRepeated;
+
   /** The holes that the log had before that round. It decides them all. */
   @Nullable
   RangeSet roundHoles;
@@ -82,6 +85,7 @@ final class CursorLogState {
     if (hole != batch) {
       hole = batch;
       holeSince = now;
+      isRoundRepeated = false;
       long end = Math.min(log.nextLocal(batch), log.nextListed(batch));
       if (roundHoles == null || roundHoles.nextAbsent(batch) < end) {
         round = null;

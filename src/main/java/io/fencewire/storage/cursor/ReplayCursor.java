@@ -384,11 +384,23 @@ final class ReplayCursor extends StoreCursor {
       track.round = null;
       return wait;
     }
+    wait = beforeGap(track, hole, CompletenessPolicy.ROUND_VALID_MILLIS);
+    if (wait.isReady() && !track.isRoundRepeated && log.wasEvictedSince(offset.batch, openedAt)) {
+      track.isRoundRepeated = true;
+      return beforeGap(track, hole, CompletenessPolicy.ROUND_RECENT_MILLIS);
+    }
+    return wait;
+  }
+
+  /** What a hole waits for, with a round that has finished no longer ago than this. */
+  private CursorWait beforeGap(
+      CursorLogState track, CompletenessPolicy.Hole hole, long validMillis) {
+    long now = node.clock().now();
     SyncRound round = track.round;
-    if (round == null || round.wasDoneBefore(now - CompletenessPolicy.ROUND_VALID_MILLIS)) {
-      round = node.rounds().forHole(log, offset.batch);
+    if (round == null || round.wasDoneBefore(now - validMillis)) {
+      round = node.rounds().forHole(track.log, track.hole, validMillis);
       track.round = round;
-      track.roundHoles = log.holes();
+      track.roundHoles = track.log.holes();
     }
     return CompletenessPolicy.beforeGap(
         hole,

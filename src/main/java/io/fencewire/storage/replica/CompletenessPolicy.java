@@ -60,6 +60,9 @@ public final class CompletenessPolicy {
   /** For this long a finished round may justify a gap. */
   public static final long ROUND_VALID_MILLIS = 10_000;
 
+  /** An older round is repeated once before a gap of evicted batches: no edge peer announces what this node has had. */
+  public static final long ROUND_RECENT_MILLIS = 1_000;
+
   /** A replica that was lost before it answered holds a round for this long. */
   static final long UNANSWERED_MILLIS = 10_000;
 

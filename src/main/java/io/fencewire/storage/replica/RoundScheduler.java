@@ -89,16 +89,19 @@ public final class RoundScheduler {
 
   /** A round that begins after this tick. It may be finished already. */
   public SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
-    return after(tick, new RoundKey(purpose, topic, null, false));
+    return after(
+        tick, CompletenessPolicy.ROUND_VALID_MILLIS, new RoundKey(purpose, topic, null, false));
   }
 
   /** A round that begins after the last change of this log's holes, and asks its author.
    *
    * @param batch the first of the hole
+   * @param validMillis how long ago it may have finished
    */
-  public SyncRound forHole(LogIndex log, long batch) {
+  public SyncRound forHole(LogIndex log, long batch, long validMillis) {
     return after(
         log.holeTick(),
+        validMillis,
         new RoundKey(
             SyncRound.Purpose.HOLE,
             log.topic().name,
@@ -106,11 +109,9 @@ public final class RoundScheduler {
             batch <= store.floor(log)));
   }
 
-  private SyncRound after(long tick, RoundKey key) {
+  private SyncRound after(long tick, long validMillis, RoundKey key) {
     SyncRound round = latest.get(key);
-    if (round == null
-        || round.begunTick < tick
-        || round.wasDoneBefore(clock.now() - CompletenessPolicy.ROUND_VALID_MILLIS)) {
+    if (round == null || round.begunTick < tick || round.wasDoneBefore(clock.now() - validMillis)) {
       round = waiting.computeIfAbsent(key.purpose, SyncRound::new);
       round.topics.add(key.topic);
       if (key.author != null) {

@@ -40,7 +40,7 @@ public final class Fakes {
     return of(type, (method, arguments) -> {});
   }
 
-  private static <T> T of(Class<T> type, BiConsumer<String, Object[]> calls) {
+  static <T> T of(Class<T> type, BiConsumer<String, Object[]> calls) {
     InvocationHandler handler = (proxy, method, arguments) -> {
       calls.accept(method.getName(), arguments);
       Class<?> result = method.getReturnType();
