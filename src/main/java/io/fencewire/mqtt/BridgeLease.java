@@ -1,6 +1,5 @@
 package io.fencewire.mqtt;
 
-import io.fencewire.api.PeerNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.AsyncMap;
@@ -38,9 +37,9 @@ final class BridgeLease {
   // This JVM, and its broker at the last claim.
   private String entry = jvm;
 
-  BridgeLease(PeerNetwork network, MqttBridgeOptions options) {
-    this.vertx = network.vertx();
-    this.key = network.nodeName() + "/" + options.clientId();
+  BridgeLease(Vertx vertx, String nodeName, MqttBridgeOptions options) {
+    this.vertx = vertx;
+    this.key = nodeName + "/" + options.clientId();
     this.broker = options.broker();
   }
 
@@ -52,7 +51,12 @@ final class BridgeLease {
     // The addresses are read each time, so that the JVMs of one machine still agree after a change.
     return vertx
         .executeBlocking(() -> describe(broker, addressesOfThisMachine()), false)
-        .compose(place -> leases().compose(leases -> claim(leases, " " + place)));
+        .compose(this::claimFor);
+  }
+
+  /** Claims it for the broker with this {@linkplain #describe description}. */
+  Future<Holder> claimFor(String place) {
+    return leases().compose(leases -> claim(leases, " " + place));
   }
 
   private Future<Holder> claim(AsyncMap<String, String> leases, String place) {

@@ -39,7 +39,7 @@ final class BridgeLeaseVerticle extends VerticleBase {
     this.network = network;
     this.options = options;
     this.stateFile = directory.toAbsolutePath().resolve("mqtt-" + options.clientId() + ".json");
-    this.lease = new BridgeLease(network, options);
+    this.lease = new BridgeLease(network.vertx(), network.nodeName(), options);
   }
 
   @Override

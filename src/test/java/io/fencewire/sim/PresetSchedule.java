@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR35.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR36.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -35,6 +35,10 @@ public final class PresetSchedule implements Schedule {
       world = new World(choices, trace);
       PresetEnrollers.Fault[] faults = PresetEnrollers.Fault.values();
       new PresetEnrollers(world).run(faults[choices.pick(faults.length)], choices.pick(600));
+    }
+    if (world.violation() == null) {
+      world = new World(choices, trace);
+      new PresetBridgeLease(world).run();
     }
     return world.violation();
   }

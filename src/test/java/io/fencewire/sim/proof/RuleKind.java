@@ -36,7 +36,7 @@ enum RuleKind {
       new Row(
           "presets", LOSS, "PR1 PR2 PR3 PR4 PR5 PR6 PR7 PR8 PR14 PR16 PR17 PR18 PR19 PR20 PR21"),
       new Row("presets", LOSS, "PR22 PR24 PR25 PR28 PR29 PR30 PR31 PR33 PR34"),
-      new Row("presets", STALL, "PR9 PR10 PR11 PR12 PR13 PR15 PR23 PR26 PR27 PR32 PR35"));
+      new Row("presets", STALL, "PR9 PR10 PR11 PR12 PR13 PR15 PR23 PR26 PR27 PR32 PR35 PR36"));
 
   private final String title;
 
