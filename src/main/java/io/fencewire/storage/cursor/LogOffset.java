@@ -13,8 +13,8 @@ final class LogOffset {
   /** Whether the subscriber has had something of this log. */
   boolean hasBegun;
 
-  /** Whether the ends of the author's earlier runs were looked for. */
-  boolean isInRunOrder;
+  /** Whether its start is set from the catalogs, so that it awaits no unknown earlier run. */
+  boolean isStartListed;
 
   /** The start is searched for below this batch. */
   long searchEnd = RangeSet.NONE;

@@ -157,7 +157,7 @@ final class ReplayCursor extends StoreCursor {
     } else if (after == null && isCompared) {
       for (LogIndex log : topic.logs.values()) {
         offset(log.id()).listedEnd = log.listed().last();
-        offset(log.id()).isInRunOrder = true;
+        offset(log.id()).isStartListed = true;
       }
       isPositioned = true;
     }
@@ -448,7 +448,7 @@ final class ReplayCursor extends StoreCursor {
           || !LogRunNumber.isEarlier(earlier.log.id(), log.id())
           || !needs(earlier.log, earlier.log.highest());
     }
-    if (earlier == null && !offset.isInRunOrder && !LogRunNumber.isFirst(log.id())) {
+    if (earlier == null && !offset.isStartListed && !LogRunNumber.isFirst(log.id())) {
       if (track.orderRound == null) {
         track.orderRound =
             node.rounds().after(log.createdTick(), SyncRound.Purpose.RUN_ORDER, topic.name);
@@ -458,10 +458,7 @@ final class ReplayCursor extends StoreCursor {
           node.holders().awaitedBeforeRun(log, recheck),
           track.orderRound.needsGossip(node.replicas()),
           () -> node.gossip().awaitsEarlierRun(log.id()));
-      if (waits(track, offset, wait)) {
-        return false;
-      }
-      offset.isInRunOrder = true;
+      return !waits(track, offset, wait);
     }
     return earlier == null;
   }

@@ -30,6 +30,9 @@ public final class LogIndex {
   private static final int RECEIVED_RANGES_MAX = 1_024;
   private static final int UNJUDGED_RANGES_MAX = 1_024;
 
+  /** The JVMs of a clustered author write their runs side by side, so an earlier run may never stop growing. */
+  private static final int ORDER_ANSWERS_MAX = 3;
+
   /** The backoff of batches at which the validator kept failing. */
   private static final long REVALIDATE_MIN_MILLIS = 10_000;
 
@@ -69,7 +72,8 @@ public final class LogIndex {
   // What the replicas have.
   private final List<Listing> listings = new ArrayList<>(0);
   private @Nullable PeerId source;
-  private boolean isOrderKnown;
+  private int orderAnswers;
+  private int extensionsAtQuestion;
   private long holeTick;
   private int batchBytes;
   private @Nullable LateUploadState late;
@@ -123,6 +127,7 @@ public final class LogIndex {
   /** A signed batch shows that the log reaches this far. */
   void reached(long number, long next) {
     if (number > highest) {
+      topic.reaching(this, number);
       highest = number;
       endPublishedAt = Long.MAX_VALUE;
       nextMessage = next;
@@ -226,10 +231,17 @@ public final class LogIndex {
     source = source == null && highest == 0 ? peer : source;
   }
 
-  /** Its source, or a hub, has been asked for the author's earlier runs. It may have been unable to tell. */
-  void sourceAnswered(boolean isKnown) {
+  /**
+   * Its source, or a hub, has been asked for the author's earlier runs. It may have been unable to tell.
+   *
+   * @param extensions the {@link #earlierExtensions} when the question began
+   */
+  void sourceAnswered(boolean isKnown, int extensions) {
     source = null;
-    isOrderKnown |= isKnown;
+    if (isKnown && !isOrderKnown()) {
+      orderAnswers++;
+      extensionsAtQuestion = extensions;
+    }
   }
 
   /** A pull has brought batches of this mean size. */
@@ -386,9 +398,18 @@ public final class LogIndex {
     return source;
   }
 
-  /** Whether the index has all that is left of the author's earlier runs. */
+  /**
+   * Whether the index has all that is left of the author's earlier runs. If one has grown since the question, the
+   * answer may be from a time when the author was out of reach.
+   */
   boolean isOrderKnown() {
-    return isOrderKnown;
+    return orderAnswers == ORDER_ANSWERS_MAX
+        || (orderAnswers > 0 && extensionsAtQuestion == earlierExtensions());
+  }
+
+  /** How often one of the author's runs before its newest has turned out longer than this node knew. */
+  int earlierExtensions() {
+    return topic.extensionsOf(id.author());
   }
 
   /** The last tick at which a hole may have appeared. */
@@ -560,6 +581,7 @@ public final class LogIndex {
 
   /** Replaces what a replica lists. Replicas in sync share one set of ranges. */
   public void list(Listing listing) {
+    topic.reaching(this, listing.ranges.last());
     long tooOld = 0;
     RangeSet shared = listing.ranges;
     boolean hasOther = false;

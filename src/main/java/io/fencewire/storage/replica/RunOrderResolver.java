@@ -41,8 +41,9 @@ final class RunOrderResolver {
   private final Set<LogIndex> asked = new HashSet<>();
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
 
+  /** Each log has the {@link LogIndex#earlierExtensions} that it had when the question began. */
   private record Question(
-      Optional<ReplicaState> source, HolderSearch search, List<LogIndex> logs) {}
+      Optional<ReplicaState> source, HolderSearch search, Map<LogIndex, Integer> logs) {}
 
   RunOrderResolver(HolderSearch.Context node) {
     this.node = node;
@@ -76,7 +77,8 @@ final class RunOrderResolver {
         return peer;
       } else if (author.equals(id)
           || log.listings().stream().anyMatch(one -> one.replica() == peer)) {
-        log.sourceAnswered(true); // this connection is of that run or a later one
+        // This connection is of that run or a later one.
+        log.sourceAnswered(true, log.earlierExtensions());
       }
     }
     ReplicaState source = id == null || id.equals(author) || log.isOrderKnown()
@@ -116,10 +118,10 @@ final class RunOrderResolver {
         .source
         .map(one -> one.isAvailable() && !one.source().isMemoryOnly())
         .orElse(true);
-    for (LogIndex log : question.logs) {
+    question.logs.forEach((log, extensions) -> {
       asked.remove(log);
-      log.sourceAnswered(isKnown);
-    }
+      log.sourceAnswered(isKnown, extensions);
+    });
     waiters.forEach(TaskScheduler.Task::soon);
     waiters.clear();
     return true;
@@ -154,7 +156,9 @@ final class RunOrderResolver {
         new HashSet<>());
     source.map(Stream::of).orElseGet(this::hubs).forEach(one -> search.add(one, 0));
     asked.addAll(logs);
-    open.add(new Question(source, search, List.copyOf(logs)));
+    Map<LogIndex, Integer> extensions = new LinkedHashMap<>();
+    logs.forEach(log -> extensions.put(log, log.earlierExtensions()));
+    open.add(new Question(source, search, extensions));
     task.soon();
     return true;
   }

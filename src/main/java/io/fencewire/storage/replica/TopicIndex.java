@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +21,7 @@ public final class TopicIndex {
 
   public final String name;
   public final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
-  private final Map<PeerId, Set<LogIndex>> byAuthor = new HashMap<>(2);
+  private final Map<PeerId, AuthorRunIndex> byAuthor = new HashMap<>(2);
   public final List<TopicCursor> cursors = new ArrayList<>(0);
 
   /** The highest order key of earlier runs. */
@@ -103,17 +102,33 @@ public final class TopicIndex {
 
   void add(LogIndex log) {
     logs.put(log.id(), log);
-    byAuthor.computeIfAbsent(log.id().author(), none -> new LinkedHashSet<>(2)).add(log);
+    byAuthor.computeIfAbsent(log.id().author(), none -> new AuthorRunIndex()).add(log);
   }
 
   void remove(LogIndex log) {
     logs.remove(log.id());
     byAuthor.computeIfPresent(
-        log.id().author(), (author, some) -> some.remove(log) && some.isEmpty() ? null : some);
+        log.id().author(),
+        (author, runs) -> runs.logs.remove(log) && runs.logs.isEmpty() ? null : runs);
   }
 
   /** The logs of one author. */
   public Set<LogIndex> logsOf(PeerId author) {
-    return byAuthor.getOrDefault(author, Set.of());
+    AuthorRunIndex runs = byAuthor.get(author);
+    return runs == null ? Set.of() : runs.logs;
+  }
+
+  /** See {@link AuthorRunIndex#reaching}. */
+  void reaching(LogIndex log, long number) {
+    AuthorRunIndex runs = byAuthor.get(log.id().author());
+    if (runs != null) {
+      runs.reaching(log, number);
+    }
+  }
+
+  /** See {@link AuthorRunIndex#extensions}. */
+  int extensionsOf(PeerId author) {
+    AuthorRunIndex runs = byAuthor.get(author);
+    return runs == null ? 0 : runs.extensions();
   }
 }

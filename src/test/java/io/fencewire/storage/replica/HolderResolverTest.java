@@ -238,6 +238,56 @@ class HolderResolverTest {
     assertThat(resolver.awaitedBeforeRun(log, waiter)).isNull();
   }
 
+  @Test
+  void theHubsAreAskedAgainAfterAnEarlierRunHasGrown() {
+    becomeEdgeNode();
+    lacking.clear();
+    run(1);
+    LogIndex log = runFrom(HUB, "orders", 0);
+    assertThat(isAskedAbout(log)).isTrue();
+
+    Fakes.store(log, 1);
+    assertThat(isAskedAbout(log)).as("only the run itself has grown").isFalse();
+    Fakes.store(earlierRun(), 1);
+    assertThat(isAskedAbout(log)).as("a batch has arrived").isTrue();
+    listEarlierRun(5);
+    assertThat(isAskedAbout(log)).as("a replica lists more").isTrue();
+    listEarlierRun(6);
+    assertThat(isAskedAbout(log)).as("the runs are written side by side").isFalse();
+  }
+
+  @Test
+  void fetchingWhatWasListedNeedsNoFurtherQuestion() {
+    becomeEdgeNode();
+    lacking.clear();
+    run(1);
+    LogIndex log = runFrom(HUB, "orders", 0);
+    listEarlierRun(5);
+    assertThat(isAskedAbout(log)).isTrue();
+
+    Fakes.store(earlierRun(), 5);
+    assertThat(isAskedAbout(log)).isFalse();
+  }
+
+  private boolean isAskedAbout(LogIndex log) {
+    TaskScheduler.Task waiter = clock.task(() -> {});
+    boolean isAsked = resolver.awaitedBeforeRun(log, waiter) != null;
+    run(1);
+    assertThat(resolver.awaitedBeforeRun(log, waiter)).as("after the answer").isNull();
+    return isAsked;
+  }
+
+  private LogIndex earlierRun() {
+    return store.log("orders", new LogId(AUTHOR, LogRunNumber.of(1, 0)), 0);
+  }
+
+  private void listEarlierRun(long last) {
+    RangeSet all = new RangeSet();
+    all.add(1, last);
+    ReplicaState hub = Objects.requireNonNull(replicas.find(address(HUB)));
+    earlierRun().list(new LogIndex.Listing(hub, 1, null, 0, all, 0));
+  }
+
   private LogIndex runFrom(PeerId source, String topic, int number) {
     LogIndex log = store.log(topic, new LogId(AUTHOR, LogRunNumber.of(2, number)), 0);
     log.introduced(source);
