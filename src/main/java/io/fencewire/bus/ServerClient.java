@@ -105,13 +105,16 @@ public final class ServerClient {
   /**
    * Sends a request to a peer, over the server's current connection to it.
    *
-   * @param nanos the timeout
+   * @param nanos the timeout. If it has passed, the request ends at once, without waiting for the server's refusal
    */
   public Future<Replied> ask(
       ServerId server, PeerId peer, String topic, long call, Bytes body, long nanos) {
+    if (nanos <= 0) {
+      return Future.succeededFuture(new Replied(Failure.TIMEOUT, Bytes.EMPTY, 0));
+    }
     Kind<Replied> kind = new Kind<>(
         Replied.class,
-        Math.max(0, nanos) / 1_000_000 + ANSWER_MILLIS,
+        nanos / 1_000_000 + ANSWER_MILLIS,
         (outcome, reading) -> new Replied(failure(outcome), Bytes.EMPTY, reading));
     ServerState state = states.get(server);
     if (state == null) {

@@ -191,16 +191,16 @@ class ServerClientTest {
   }
 
   @Test
-  void aRequestThatIsLongOverdueStillGetsItsReply() throws Exception {
+  void anOverdueRequestEndsWithoutTheServer() throws Exception {
     serve();
     hear(500_000);
     PeerId peer = PeerId.of(new byte[PeerId.SIZE]);
 
-    Future<Replied> late =
-        on(() -> client.ask(SERVER, peer, "late", 1, Bytes.EMPTY, -60_000_000_000L));
-    NodeBus.answer(next(), new Replied(Failure.TIMEOUT, Bytes.EMPTY, 500_000));
+    Future<Replied> late = await(() ->
+        Future.succeededFuture(client.ask(SERVER, peer, "late", 1, Bytes.EMPTY, -60_000_000_000L)));
 
-    assertThat(await(() -> late).failure()).isEqualTo(Failure.TIMEOUT);
+    assertThat(late.isComplete()).isTrue();
+    assertThat(late.result().failure()).isEqualTo(Failure.TIMEOUT);
   }
 
   @Test
