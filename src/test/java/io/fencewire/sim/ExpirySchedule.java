@@ -39,6 +39,9 @@ public final class ExpirySchedule implements Schedule {
   /** Ages lack the time on the wire. */
   private static final long TRANSIT_NANOS = 1_000 * MILLI;
 
+  /** Messages of up to 96 kB queue up behind each other on a link. */
+  private static final long LARGE_TRANSIT_NANOS = 5 * SECOND;
+
   private static final long PUBLISH_TIMEOUT_NANOS = 5 * SECOND;
 
   private static final long ROUNDING_NANOS = 20 * MILLI;
@@ -232,7 +235,8 @@ public final class ExpirySchedule implements Schedule {
 
     private void checkInTime(String who, MessageId id, Buffer body) {
       world.note(706, () -> who + " gets " + MessageLedger.name(id));
-      if (overdueNanos(body) > TRANSIT_NANOS + publishNanos(body)) {
+      long transit = network.scale == 1 ? TRANSIT_NANOS : LARGE_TRANSIT_NANOS;
+      if (overdueNanos(body) > transit + publishNanos(body)) {
         world.fail(
             "TTL1",
             "%s gets %s %d ms late"
