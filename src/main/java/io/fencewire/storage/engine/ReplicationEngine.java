@@ -584,7 +584,7 @@ public final class ReplicationEngine {
       server.serve(from, pull, reply);
     } else if (request instanceof AckRequest ack) {
       if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
-        notifier.watch(from, topology.topicsToNotify(from.peer()));
+        notifier.watchOwnLogs(from);
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof HolderRequest ask) {

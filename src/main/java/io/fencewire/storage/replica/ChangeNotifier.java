@@ -105,6 +105,16 @@ public final class ChangeNotifier {
     }
   }
 
+  /**
+   * A store wants to hear of the next change of its own logs. The topics of its listing stay, because gossip's
+   * filter may not have arrived yet.
+   */
+  public void watchOwnLogs(ReplicaAddress address) {
+    if (!watchingSome.contains(address)) {
+      watch(address, replicas.topology().topicsToNotify(address.peer()));
+    }
+  }
+
   private boolean unwatch(ReplicaAddress address) {
     byTopic.remove(address);
     return watchingAll.remove(address) || watchingSome.remove(address);

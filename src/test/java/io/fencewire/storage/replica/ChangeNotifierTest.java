@@ -104,6 +104,17 @@ class ChangeNotifierTest {
     assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
   }
 
+  @Test
+  void aRequestForAcknowledgementsKeepsTheTopicsOfAListing() {
+    links.filters.put(PEER.peer(), TopicFilter.NONE);
+    connect(PEER, StoreKind.FOLDER);
+    notifier.watch(PEER, new TopicFilter(List.of("orders"), List.of()));
+    notifier.watchOwnLogs(PEER);
+
+    notifier.changed(Fakes.log(1));
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
+  }
+
   private void failFirstNotice() {
     connect(SIBLING, StoreKind.FOLDER);
     notifier.watch(PEER, null);
