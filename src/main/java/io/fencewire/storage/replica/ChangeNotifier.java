@@ -106,8 +106,8 @@ public final class ChangeNotifier {
   }
 
   /**
-   * A store wants to hear of the next change of its own logs. The topics of its listing stay, because gossip's
-   * filter may not have arrived yet.
+   * Makes sure that a store is notified of the next change of its own logs. If it already watches some topics, it keeps
+   * them: its gossip filter is empty just after a connect, and would cancel those notices.
    */
   public void watchOwnLogs(ReplicaAddress address) {
     if (!watchingSome.contains(address)) {
