@@ -183,13 +183,16 @@ class PeerStreamTest {
     PeerStream ours = await(alpha.openStream(nodes.betaId(), "files"));
     PeerStream theirs = taken();
     AtomicInteger pieces = new AtomicInteger();
+    Promise<Void> paused = Promise.promise();
     theirs.handler(piece -> {
       pieces.incrementAndGet();
       theirs.pause();
+      paused.tryComplete();
     });
     theirs.resume();
 
     await(ours.write(random(200_000)));
+    await(paused.future()); // the request's answer may come before the handler has run
     await(alpha.request(nodes.betaId(), "nothing", Buffer.buffer()).otherwiseEmpty());
 
     assertThat(pieces).hasValue(1);
