@@ -9,7 +9,9 @@ import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +93,21 @@ class EdgeLinkTest {
     world.run(10_000);
     world.queueBytes = MIB;
     world.run(60_000);
+    assertThat(commands.texts).containsExactly("stop");
+  }
+
+  @Test
+  void aReaderWhoseFilterIsLateGetsANoticeAlsoAfterItsNodeHasPublished() {
+    Reader commands = till.subscribe("commands", true);
+    GossipWorld.Wire wire = Objects.requireNonNull(world.connect(till, hub));
+    world.run(5_000);
+    hub.receives(wire, TopicFilter.NONE);
+    till.publish("orders", "first");
+    world.run(10_000);
+
+    hub.publish("commands", "stop");
+    world.run(10_000);
+
     assertThat(commands.texts).containsExactly("stop");
   }
 
