@@ -27,6 +27,7 @@ import java.util.TreeSet;
  * ship SERIAL                  an instance of the group has handled it
  * margins                      the node has a margin, on its disk or in a handler
  * gap LOG FROM TO
+ * late LOG NUMBER              billing keeps this order of a gap as a dead letter
  * price SKU SERIAL             the publish has succeeded
  * table IS_COMPLETE [SKU SERIAL]...
  * handled SERIAL
@@ -40,6 +41,9 @@ final class ChainChecker {
   /** A takeover may repeat what was booked so shortly before a kill or a pause, or after its end. */
   private static final long TAKEOVER_MILLIS = 10_000;
 
+  /** No gap of an absent till's order may come sooner after its publish. */
+  private static final long GRACE_MILLIS = 30_000;
+
   enum Rule {
     /** An acknowledged or accepted order is neither booked nor in a gap. */
     LOST_ORDER,
@@ -51,7 +55,7 @@ final class ChainChecker {
     WRONG_FILE,
     /** A till has a message that it may not read. */
     READ_DENIED,
-    /** A gap has an acknowledged order that the hub's retention still covers. */
+    /** A gap has an order that the hub's retention still covers, unless it was only on an absent till. */
     WRONG_GAP,
     /** An order is first booked after a later one of its till. */
     OUT_OF_ORDER,
@@ -65,7 +69,7 @@ final class ChainChecker {
     NOT_CONVERGED,
     /** A process has ended by itself, or the run could not go on. */
     CRASH,
-    /** A resource grows in the second half. */
+    /** A resource grows in the second half, or files exceed their limit. */
     NOT_LEVEL,
     /** The run lacks traffic or a fault that it must have. */
     WEAK_RUN
@@ -97,6 +101,12 @@ final class ChainChecker {
   private final Set<String> answered = new HashSet<>();
 
   private final List<HistoryEvent> gaps = new ArrayList<>();
+
+  /** The log and the number of each late order. */
+  private final Set<List<String>> lateOrders = new HashSet<>();
+
+  /** Whether a node has a fault, from each time on. */
+  private final Map<String, NavigableMap<Long, Boolean>> faults = new HashMap<>();
 
   /** How many of billing's JVMs are killed or paused, from each time on. */
   private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
@@ -130,10 +140,14 @@ final class ChainChecker {
       case "refused" -> orders.remove(event.number(0));
       case "file" -> files.put(event.number(0), event);
       case "gap" -> gaps.add(event);
+      case "late" -> lateOrders.add(event.arguments());
       case "removed" -> removals.put(event.node(), event.millis());
       case "price" -> prices.merge(event.text(0), event.number(1), Math::max);
       case "fault", "repaired" -> {
         int change = event.kind().equals("fault") ? 1 : -1;
+        faults
+            .computeIfAbsent(event.node(), node -> new TreeMap<>())
+            .put(event.millis(), change > 0);
         if (Set.of("hub", "office", "billing").contains(RetailChain.role(event.node()))) {
           groupOutages.put(event.millis(), groupOutages.lastEntry().getValue() + change);
         }
@@ -228,7 +242,11 @@ final class ChainChecker {
                 && ack.number(2) <= gap.number(2))
             .findFirst()
             .ifPresentOrElse(
-                gap -> newestByGap.put(gap, orders.getOrDefault(serial, ack)),
+                gap -> {
+                  if (!isLateFromAbsentTill(ack, gap)) {
+                    newestByGap.put(gap, orders.getOrDefault(serial, ack));
+                  }
+                },
                 () -> require(false, Rule.LOST_ORDER, ack));
       }
     });
@@ -238,6 +256,18 @@ final class ChainChecker {
           .count();
       require(later >= retainedOrders, Rule.WRONG_GAP, gap + ": " + later + " later orders");
     });
+  }
+
+  /** A reader waits 30 s for an order that only an unreachable till has. It keeps the order as a dead letter if that turns up. */
+  private boolean isLateFromAbsentTill(HistoryEvent ack, HistoryEvent gap) {
+    Map.Entry<Long, Boolean> fault =
+        faults.getOrDefault(ack.node(), new TreeMap<>()).floorEntry(gap.millis());
+    return ack.kind().equals("accepted")
+        && arrivalMillis(ack) > gap.millis()
+        && fault != null
+        && fault.getValue()
+        && gap.millis() - ack.millis() >= GRACE_MILLIS
+        && lateOrders.contains(List.of(ack.text(1), ack.text(2)));
   }
 
   /** A plain publish succeeds before a hub has the order, so its shipment is the first sign of that. */

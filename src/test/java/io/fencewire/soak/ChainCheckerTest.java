@@ -92,6 +92,30 @@ class ChainCheckerTest {
         .containsOnly(Rule.LOST_ORDER, Rule.NOT_SHIPPED);
   }
 
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      till accepted 5,  till ack 5
+      till fault,       gateway fault
+      hub idle,         till repaired partition
+      hub idle,         office ship 5
+      30000 till,       31000 till
+      late t/1 5,       late t/1 6
+      """)
+  void aGapMayHaveAnOrderOfAnAbsentTillThatBecomesADeadLetter(String event, String replacement) {
+    String absent = HISTORY + """
+        30000 till order 5
+        30000 till accepted 5 t/1 5
+        32000 till fault partition
+        40000 hub idle
+        60000 billing-b gap t/1 5 5
+        62000 till repaired partition
+        63000 office ship 5
+        64000 billing-b late t/1 5
+        """;
+    assertThat(rules(absent)).isEmpty();
+    assertThat(rules(absent.replace(event, replacement))).contains(Rule.WRONG_GAP);
+  }
+
   @Test
   void aFailoverOfAHubMayRepeatOnlyRecentShipments() {
     String repeat = HISTORY + "30000 office ship 4\n%d %s fault kill\n50000 billing-a ship 4";

@@ -9,12 +9,14 @@ import io.fencewire.Node;
 import io.fencewire.NodeMeterBinder;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DeadLetter;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileTopic;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.api.RetentionFullException;
@@ -35,13 +37,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The application of a till, of head office or of billing. {@link ChainChecker} lists its output. */
 public final class ChainProgram {
   static final int ORDER_BYTES = 16_384;
+  static final int FILE_BYTES = 300_000;
   static final int ADMIN_PORT = 4180;
 
   /** The body of the messages that tills may not read. */
@@ -50,7 +55,6 @@ public final class ChainProgram {
   /** This till waits for no copy, so only its outbox protects its orders and files. */
   static final String OUTBOX_TILL = "till-b";
 
-  private static final int FILE_BYTES = 300_000;
   private static final Codec<Buffer> BYTES = Codec.of(body -> body, body -> body);
   private static final int ARTICLES = 500;
   private static final int PENDING_MAX = 100;
@@ -288,6 +292,22 @@ public final class ChainProgram {
           return Future.succeededFuture();
         })
         .await();
+    reportLateOrders();
+  }
+
+  private void reportLateOrders() {
+    Set<MessageId> reported = new HashSet<>();
+    ReaderAdmin billing = network.reader("orders", "billing");
+    vertx.setPeriodic(
+        5_000,
+        timer -> billing
+            .deadLetters()
+            .onSuccess(letters -> letters.stream()
+                .filter(letter ->
+                    letter.reason() == DeadLetter.Reason.LATE && reported.add(letter.id()))
+                .forEach(letter ->
+                    record("late " + letter.id().log() + " " + letter.id().number())))
+            .onFailure(problem -> record("log no dead letters: " + problem)));
   }
 
   /** One write for each line, so that a kill can't tear it. */
