@@ -51,6 +51,7 @@ final class ChainMonitor {
       history.record(node, "level files " + entries(node, "fd").size());
       history.record(node, "level threads " + countThreads(node));
       history.record(node, "level disk " + chain.diskBytes(node));
+      history.record(node, "level content " + chain.contentBytes(node));
     } catch (IOException | NumberFormatException problem) {
       history.record(node, "log no sample: " + problem);
     }

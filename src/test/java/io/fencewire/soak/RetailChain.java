@@ -45,6 +45,8 @@ final class RetailChain {
   /** The storage of the till that relies on its outbox. The outbox gets 2 MiB, which orders fill in 26 s. */
   private static final long TILL_BYTES = 3 << 20;
 
+  private static final String CONTENT = "*.content";
+
   // A dial without a route is repeated from 127.0.0.1, which would get around a partition.
   private static final String DETOUR = " pref 10 to 127.0.0.1 ipproto tcp sport 4130 blackhole";
 
@@ -284,8 +286,18 @@ final class RetailChain {
         .isBlank();
   }
 
+  /** What the directory of messages takes besides the content of files. */
   long diskBytes(String node) throws IOException, InterruptedException {
-    return Long.parseLong(network.run("du", "-sB1", disk(node) + "/messages").split("\t", 2)[0]);
+    String usage = network.run("du", "-sB1", "--exclude=" + CONTENT, disk(node) + "/messages");
+    return Long.parseLong(usage.split("\t", 2)[0]);
+  }
+
+  long contentBytes(String node) throws IOException, InterruptedException {
+    return network
+        .run("find", disk(node), "-ignore_readdir_race", "-name", CONTENT, "-printf", "%s\n")
+        .lines()
+        .mapToLong(Long::parseLong)
+        .sum();
   }
 
   long pid(String node) {

@@ -29,6 +29,7 @@ final class SoakReport {
       addLevel(node, "files", 4, 1);
       addLevel(node, "threads", 3, 1);
       addLevel(node, "disk", keepBytes / 8, 1_024);
+      addContent(node, keepBytes);
       text.append('\n');
     }
     violations.stream()
@@ -111,14 +112,30 @@ final class SoakReport {
   }
 
   /** Only samples under load count: after the traffic has ended, a leak could hide in the drop. */
-  private void addLevel(String node, String resource, long slack, long unit) {
-    List<Long> samples = history.stream()
+  private List<Long> samples(String node, String resource) {
+    return history.stream()
         .takeWhile(event -> !event.kind().equals("faults-ended"))
         .filter(event -> event.kind().equals("level")
             && event.node().equals(node)
             && event.text(0).equals(resource))
         .map(event -> event.number(1))
         .toList();
+  }
+
+  /** The content of files has a limit, but no level: an outbox frees its delivered files at once, and the store then refills. */
+  private void addContent(String node, long maxBytes) {
+    long most = samples(node, "content").stream().reduce(0L, Math::max);
+    String figures = " content up to %d KiB".formatted(most / 1_024);
+    text.append(' ').append(figures);
+    // A sample may count a file and the one that it replaces.
+    if (most > maxBytes + ChainProgram.FILE_BYTES) {
+      violations.add(new Violation(Rule.NOT_LEVEL, node + figures));
+    }
+    requireDone(most > 0 || RetailChain.role(node).equals("billing"), node + " has stored no file");
+  }
+
+  private void addLevel(String node, String resource, long slack, long unit) {
+    List<Long> samples = samples(node, resource);
     String figures = " %s %d -> %d%s"
         .formatted(
             resource,
