@@ -81,6 +81,15 @@ class EnrollerPolicyTest {
   }
 
   @Test
+  void anEnrollerGrantsOnlyNamesWithItsPrefix() {
+    EnrollerEntry north = DELEGATED.enrollers().get(0);
+
+    assertThat(north.suffixOf("acme/oslo/17")).isEqualTo("oslo/17");
+    assertThatThrownBy(() -> north.suffixOf("apex/oslo/17"))
+        .hasMessageContaining("expected 3 levels, which begin with 'acme/'");
+  }
+
+  @Test
   void aLimitIsNearWhileThePolicyStillTakesAdditions() {
     PolicyEditor editor = PolicyEditor.after(DELEGATED);
     for (int i = DELEGATED.content().roles().size(); i < 51; i++) {
