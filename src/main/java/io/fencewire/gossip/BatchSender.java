@@ -131,7 +131,10 @@ final class BatchSender {
     if (rank == Rank.PRIMARY && isOwn(log)) {
       return PeerLogState.Mode.PUSH;
     }
-    return link.stateOf(log.id()).mode(log.isHeld() && log.heldSince() < begunAt);
+    // A gateway gets its device's logs from that device, also if they are older than the link.
+    boolean hasSource =
+        log.isHeld() && log.heldSince() < begunAt && !(isOwn(log) && link.isToGateway());
+    return link.stateOf(log.id()).mode(hasSource);
   }
 
   /** The other end requests batches, and perhaps all that follow. */

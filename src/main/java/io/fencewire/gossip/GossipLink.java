@@ -268,6 +268,11 @@ final class GossipLink {
     return !isOurs() && !isPlain() && filter == null && !isUnused;
   }
 
+  /** Whether the other end serves this node as its gateway. */
+  boolean isToGateway() {
+    return filter != null && filter.isOfGateway();
+  }
+
   /** What the server needs to know to write to it. */
   Target target() {
     return new Target(Objects.requireNonNull(token()), lease);

@@ -183,7 +183,7 @@ final class TopicFilterExchange {
   }
 
   private static boolean isUsedUplink(GossipLink link) {
-    return link.forwardsAll() || (isToGateway(link) && !link.isUnused());
+    return link.forwardsAll() || (link.isToGateway() && !link.isUnused());
   }
 
   private static boolean leadsToHub(GossipLink link) {
@@ -210,16 +210,11 @@ final class TopicFilterExchange {
 
   /** The links to the gateways that this node has dialled. */
   Stream<GossipLink> gateways() {
-    return dialled().stream().filter(TopicFilterExchange::isToGateway);
+    return dialled().stream().filter(GossipLink::isToGateway);
   }
 
   private List<GossipLink> dialled() {
     return links.stream().filter(link -> !link.isInbound() && !link.isOurs()).toList();
-  }
-
-  private static boolean isToGateway(GossipLink link) {
-    TopicFilter theirs = link.filter();
-    return theirs != null && theirs.isOfGateway();
   }
 
   /** Whether a link is in reserve. An edge node that has not sent its filter may be a second gateway. */
@@ -236,7 +231,7 @@ final class TopicFilterExchange {
       return choice.replacesHubs() && link.takesFilters();
     }
     return link.awaitsFilter()
-        || (isToGateway(link) && !Objects.equals(link.peer(), choice.gateway()));
+        || (link.isToGateway() && !Objects.equals(link.peer(), choice.gateway()));
   }
 
   private void updateUse(GossipLink link) {
@@ -271,7 +266,7 @@ final class TopicFilterExchange {
     // While a device has yet to choose, its cursors wait as if the gateways had no hub.
     boolean hasChosen = dialled.stream().anyMatch(TopicFilterExchange::isUsedUplink);
     for (GossipLink link : dialled) {
-      if (isToGateway(link)
+      if (link.isToGateway()
           && wanted.isEdge()
           && !wanted.isGateway()
           && !(hasChosen && link.isUnused())) {
@@ -395,7 +390,7 @@ final class TopicFilterExchange {
         .filter(log -> !before.matches(log.topic()))
         .forEach(log -> link.sender().hideBefore(log, now - LATE_NANOS));
     if (caughtUpAt != null
-        && isToGateway(link)) { // it has none of them, and would ask for the oldest first
+        && link.isToGateway()) { // it has none of them, and would ask for the oldest first
       long since = caughtUpAt - SWITCH_NANOS;
       added.forEach(log -> link.sender().hideBefore(log, since));
     }

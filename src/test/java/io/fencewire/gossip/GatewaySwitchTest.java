@@ -45,6 +45,32 @@ class GatewaySwitchTest {
   }
 
   @Test
+  void aMessageOfTheMomentOfTheSwitchDoesNotWaitForTheBacklog() {
+    world.nanosPerByte = 10_000;
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    world.connect(first, hub);
+    world.connect(second, hub);
+    world.connect(device, first);
+    Reader orders = hub.subscribe("orders");
+    use(device, first);
+    for (int i = 0; i < 50; i++) {
+      device.publish("orders", " ".repeat(16_000));
+      world.run(300);
+    }
+    world.connect(device, second);
+    world.run(2_000);
+
+    device.turn(
+        () -> device.gossip.filters().choose(UplinkChoice.NONE.withGateway(second.id, true)));
+    device.publish("orders", "new");
+    world.run(4_000);
+
+    assertThat(orders.texts.size()).isEqualTo(51);
+  }
+
+  @Test
   void lookupsGoToAGatewayThatWasInReserve() {
     String topic = TopicMessage.OF_NODES + "cards";
     Node first = world.node().gateway();
