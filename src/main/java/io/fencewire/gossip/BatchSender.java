@@ -226,7 +226,7 @@ final class BatchSender {
   }
 
   /**
-   * The server could not write a batch. If its queue was full, the batch is retried after new ones.
+   * The server could not write a batch. If its queue was full, the batch is retried after new ones, but before a backlog.
    *
    * @param entry the batch, if it is still cached
    * @param forGood whether this peer can never get it; then it is kept for another
@@ -239,7 +239,7 @@ final class BatchSender {
     if (entry != null) {
       entry.takeBack();
       if (!forGood) {
-        wanted.add(entry);
+        wanted.addRefused(entry);
       }
     }
   }

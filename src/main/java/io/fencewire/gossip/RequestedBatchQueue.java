@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The batches that one peer has requested. The oldest come first, because the cache evicts them
  * first. A log with a small backlog passes the others, the smallest first, with half of the bytes at
- * most.
+ * most. A batch that the server has refused passes all, because the peer may have the later ones.
  */
 final class RequestedBatchQueue {
   /** A log's backlog is small up to this size. */
@@ -22,6 +23,7 @@ final class RequestedBatchQueue {
   private final TreeSet<SmallBatch> small =
       new TreeSet<>(Comparator.comparingInt(SmallBatch::backlogBytes)
           .thenComparingLong(one -> one.entry.position()));
+  private final TreeSet<Long> refusedPositions = new TreeSet<>();
 
   // By how many bytes small backlogs are ahead of their share.
   private long smallLead;
@@ -32,8 +34,17 @@ final class RequestedBatchQueue {
     byPosition.put(entry.position(), entry);
   }
 
+  /** Adds a batch that has had its turn, but could not be written. */
+  void addRefused(CachedBatch entry) {
+    add(entry);
+    refusedPositions.add(entry.position());
+  }
+
   /** Adds a batch of a log of which the peer lacks only so many bytes. */
   void addSmall(CachedBatch entry, int backlogBytes) {
+    if (refusedPositions.contains(entry.position())) {
+      return;
+    }
     remove(entry.position());
     add(entry);
     SmallBatch one = new SmallBatch(entry, backlogBytes);
@@ -43,6 +54,7 @@ final class RequestedBatchQueue {
 
   void remove(long position) {
     byPosition.remove(position);
+    refusedPositions.remove(position);
     SmallBatch one = smallByPosition.remove(position);
     if (one != null) {
       small.remove(one);
@@ -55,6 +67,16 @@ final class RequestedBatchQueue {
     if (byPosition.isEmpty()) {
       return null;
     }
+    CachedBatch next = refusedPositions.isEmpty()
+        ? chargeNext()
+        : Objects.requireNonNull(byPosition.get(refusedPositions.first()));
+    remove(next.position());
+    smallLead = byPosition.isEmpty() ? 0 : smallLead;
+    return next;
+  }
+
+  /** Chooses between the oldest batch and a small backlog, and counts the bytes for that share. */
+  private CachedBatch chargeNext() {
     CachedBatch next = smallLead < SMALL_BYTES ? nextSmall() : null;
     if (next == null) {
       next = byPosition.firstEntry().getValue();
@@ -62,8 +84,6 @@ final class RequestedBatchQueue {
     } else {
       smallLead += next.batch().size();
     }
-    remove(next.position());
-    smallLead = byPosition.isEmpty() ? 0 : smallLead;
     return next;
   }
 
@@ -101,6 +121,7 @@ final class RequestedBatchQueue {
 
   void clear() {
     byPosition.clear();
+    refusedPositions.clear();
     smallByPosition.clear();
     small.clear();
     smallLead = 0;
