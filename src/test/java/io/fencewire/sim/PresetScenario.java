@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of the schedule {@code presets} for a direct test: two hubs with the group {@code billing}, an office and an instance. */
+/** The machines of the schedule {@code presets} for a direct test: usually two hubs with the group {@code billing}, an office and an instance. */
 final class PresetScenario implements AutoCloseable {
 
   final World world;
@@ -36,11 +36,15 @@ final class PresetScenario implements AutoCloseable {
   }
 
   PresetScenario(boolean isPrivate, int addresses, long seed) {
+    this(isPrivate, addresses, seed, 2);
+  }
+
+  PresetScenario(boolean isPrivate, int addresses, long seed, int hubCount) {
     world = new World(new SeededChoices(seed), Trace.silent());
     fleet = new PresetFleet(world, isPrivate, addresses);
     layout = new PresetLayout(fleet);
     fleet.ledger.consumers.add(billing);
-    for (int address = 0; address < 2; address++) {
+    for (int address = 0; address < hubCount; address++) {
       hubs.add(layout.add(PresetHost.Kind.HUB, "hub" + address, address, null));
     }
     hubs.forEach(hub -> hub.groups.add(billing.name));
