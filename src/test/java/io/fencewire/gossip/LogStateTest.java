@@ -72,7 +72,7 @@ class LogStateTest {
     return entry;
   }
 
-  private static Batch batch(long number) {
+  static Batch batch(long number) {
     return Batch.signed(
         Bytes.EMPTY,
         new LogId(PeerId.of(new byte[PeerId.SIZE]), 1),
