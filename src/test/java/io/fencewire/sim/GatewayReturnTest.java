@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,30 @@ class GatewayReturnTest {
 
     assertThat(scenario.hubsOf(device)).as("the hubs that it still uses").isEmpty();
     assertThat(longestWait).isLessThan(4 * SECOND);
+  }
+
+  @Test
+  void theSiteGetsWhatOnlyTheHubsHaveIfTheUplinkFails() {
+    List<Long> received = new ArrayList<>();
+    gateway.onApplication(application -> application
+        .peers
+        .subscribe(PresetTopic.ORDERS.of(device.member))
+        .handler(message -> received.add(message.number())));
+    scenario.run(5);
+    publishFor(5);
+    gateway.freeze(16 * SECOND);
+    publishFor(15);
+    assertThat(scenario.hubsOf(device)).as("the hubs that it uses instead").isNotEmpty();
+
+    for (PresetHost hub : scenario.hubs) {
+      scenario.cut(gateway, hub, true);
+      scenario.cut(device, hub, true);
+    }
+    publishFor(40);
+    scenario.run(2);
+
+    assertThat(received)
+        .isEqualTo(LongStream.rangeClosed(1, 60 * ORDERS_PER_SECOND).boxed().toList());
   }
 
   /** Returns for how long an order has waited for the group at most. */
