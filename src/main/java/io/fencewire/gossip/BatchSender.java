@@ -131,10 +131,20 @@ final class BatchSender {
     if (rank == Rank.PRIMARY && isOwn(log)) {
       return PeerLogState.Mode.PUSH;
     }
-    // A gateway gets its device's logs from that device, also if they are older than the link.
-    boolean hasSource =
-        log.isHeld() && log.heldSince() < begunAt && !(isOwn(log) && link.isToGateway());
-    return link.stateOf(log.id()).mode(hasSource);
+    return link.stateOf(log.id()).mode(log.isHeld() && log.heldSince() < begunAt);
+  }
+
+  /**
+   * This node begins to use the peer as its gateway. New batches of an own log are pushed at once,
+   * unless the backlog is so long that a push could move the gateway's window past it. Then the
+   * gateway fetches the backlog in order, and asks for pushes when it is near the end.
+   */
+  void switchToGateway(LogState log) {
+    if (isOwn(log)) {
+      CachedBatch oldest = offeredFrom(log, 1);
+      boolean isNear = oldest == null || log.seen() - oldest.number() < RepairScheduler.ASKED_MAX;
+      link.stateOf(log.id()).setMode(isNear ? PeerLogState.Mode.TRIAL : PeerLogState.Mode.ANNOUNCE);
+    }
   }
 
   /** The other end requests batches, and perhaps all that follow. */

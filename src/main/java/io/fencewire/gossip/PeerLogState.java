@@ -78,6 +78,10 @@ final class PeerLogState {
     return mode;
   }
 
+  void setMode(Mode next) {
+    mode = next;
+  }
+
   // What the other end has.
 
   /** It has these, and announces them from now on. */

@@ -394,6 +394,9 @@ final class TopicFilterExchange {
       long since = caughtUpAt - SWITCH_NANOS;
       added.forEach(log -> link.sender().hideBefore(log, since));
     }
+    if (link.isToGateway()) {
+      added.forEach(link.sender()::switchToGateway);
+    }
     link.announce(added.stream(), now);
   }
 

@@ -10,6 +10,8 @@ import io.fencewire.protocol.wire.TopicMessage;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What gossip offers and waits for when a device changes its gateway. */
 class GatewaySwitchTest {
@@ -44,8 +46,9 @@ class GatewaySwitchTest {
     assertThat(device.batches - sent).isOne();
   }
 
-  @Test
-  void aMessageOfTheMomentOfTheSwitchDoesNotWaitForTheBacklog() {
+  @ParameterizedTest(name = "after {0} older batches")
+  @ValueSource(ints = {0, LogState.WINDOW})
+  void aMessageOfTheMomentOfTheSwitchDoesNotWaitForTheBacklog(int older) {
     world.nanosPerByte = 10_000;
     Node first = world.node().gateway();
     Node second = world.node().gateway();
@@ -55,6 +58,8 @@ class GatewaySwitchTest {
     world.connect(device, first);
     Reader orders = hub.subscribe("orders");
     use(device, first);
+    publishOrders(device, older);
+    world.run(40_000);
     for (int i = 0; i < 50; i++) {
       device.publish("orders", " ".repeat(16_000));
       world.run(300);
@@ -62,12 +67,49 @@ class GatewaySwitchTest {
     world.connect(device, second);
     world.run(2_000);
 
-    device.turn(
-        () -> device.gossip.filters().choose(UplinkChoice.NONE.withGateway(second.id, true)));
+    choose(device, second);
     device.publish("orders", "new");
     world.run(4_000);
 
-    assertThat(orders.texts.size()).isEqualTo(51);
+    assertThat(orders.texts.size()).isEqualTo(older + 51);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"new", "in reserve", "used before"})
+  void aPushDoesNotMakeTheNextGatewayGiveUpALongBacklog(String nextLink) {
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    world.connect(first, hub);
+    world.connect(second, hub);
+    world.connect(device, first);
+    if (!nextLink.equals("new")) {
+      world.connect(device, second);
+    }
+    Reader orders = hub.subscribe("orders");
+    use(device, nextLink.equals("used before") ? second : first);
+    publishOrders(device, 10);
+    use(device, first);
+    world.run(40_000);
+    first.losesInput = true;
+    publishOrders(device, 1_500);
+    if (nextLink.equals("new")) {
+      world.connect(device, second);
+      world.run(100);
+    }
+
+    choose(device, second);
+    publishOrders(device, 1_500);
+    world.run(100);
+
+    assertThat(orders.texts.size()).isEqualTo(3_010);
+  }
+
+  private void publishOrders(Node device, int count) {
+    for (int i = 0; i < count; i++) {
+      device.publish("orders", "order");
+      world.run(10);
+    }
   }
 
   @Test
@@ -124,9 +166,13 @@ class GatewaySwitchTest {
   }
 
   private void use(Node device, Node gateway) {
+    choose(device, gateway);
+    world.run(10_000);
+  }
+
+  private static void choose(Node device, Node gateway) {
     device.turn(
         () -> device.gossip.filters().choose(UplinkChoice.NONE.withGateway(gateway.id, true)));
-    world.run(10_000);
   }
 
   @Test
