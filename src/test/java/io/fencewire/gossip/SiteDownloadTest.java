@@ -45,6 +45,24 @@ class SiteDownloadTest {
     assertThat(reader.texts).hasSize(COUNT);
   }
 
+  @Test
+  void theGatewayDoesNotPullANewTopicThatIsAnnouncedJustAfterTheCatalog() {
+    world.connect(gateway, hub);
+    world.connect(device, gateway);
+    for (int number = 0; number < COUNT; number++) {
+      hub.publish(TOPIC, number + " ".repeat(40_000));
+      world.run(250);
+    }
+    world.run(10_000);
+    gateway.subscribe("other"); // so the next filter has to wait, and the catalog request does not
+
+    Reader reader = gateway.replay(options -> {});
+    world.run(2_000);
+
+    assertThat(reader.texts).hasSize(COUNT);
+    assertThat(requestsToHub()).noneMatch(PullRequest.class::isInstance);
+  }
+
   /** A batch takes 1.2 seconds on a link. Returns the device's subscriber. */
   private Reader listDuringBurst() {
     world.connect(gateway, hub);

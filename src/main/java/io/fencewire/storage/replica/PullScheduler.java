@@ -87,6 +87,8 @@ public final class PullScheduler {
   // The logs whose authors wait for a copy, and when they last asked.
   private final Map<LogId, Long> preferred = new BoundedMap<>(PREFERRED_MAX, true);
 
+  private long topicsAddedAt = TaskScheduler.NEVER;
+
   /** Replies are validated in order. So topics with a slow validator have pulls of their own, one at a time. */
   private record Lane(ReplicaState replica, boolean isSlow) {}
 
@@ -151,6 +153,12 @@ public final class PullScheduler {
   /** This node has other gateways or more topics. The gateways get time to fetch what their hubs list. */
   public void restartGatewayWait() {
     gateway.restart();
+  }
+
+  /** This edge node wants more topics. */
+  public void topicsAdded() {
+    topicsAddedAt = clock.now();
+    restartGatewayWait();
   }
 
   /** A cursor waits for a batch of this log. */
@@ -484,6 +492,9 @@ public final class PullScheduler {
         && isLeftToUplink(log, listing.replica(), ranges.get(0).from())) {
       return List.of();
     }
+    if (!ranges.isEmpty() && awaitsAnnouncement(log, listing)) {
+      return List.of();
+    }
     SourceQueue source = queue(log, listing.replica());
     if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
       contended.add(log);
@@ -562,6 +573,15 @@ public final class PullScheduler {
       defer(log);
     }
     return isLeft;
+  }
+
+  /** A hub announces the recent batches of a gateway's new topic, but its catalog may arrive first. A pull would then repeat them. */
+  private boolean awaitsAnnouncement(LogIndex log, LogIndex.Listing listing) {
+    return topicsAddedAt > clock.now() - RESERVE_MILLIS
+        && log.highest() == 0
+        && listing.table() == null
+        && replicas.topology().isHubOfThisGateway(listing.replica())
+        && clock.now() - defer(log).since < DEFER_MILLIS;
   }
 
   private Deferral defer(LogIndex log) {

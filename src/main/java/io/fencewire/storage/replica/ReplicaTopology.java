@@ -291,7 +291,7 @@ public final class ReplicaTopology {
         || isHubOfThisGateway(replica);
   }
 
-  private boolean isHubOfThisGateway(ReplicaState replica) {
+  boolean isHubOfThisGateway(ReplicaState replica) {
     return links.isGateway()
         && relation(replica) == Relation.FULL_PEER
         && !links.isDownlink(replica.peer());
