@@ -63,6 +63,29 @@ class SiteDownloadTest {
     assertThat(requestsToHub()).noneMatch(PullRequest.class::isInstance);
   }
 
+  @Test
+  void aNewTopicPassesABacklogWhileFurtherTopicsAreAdded() {
+    for (int number = 0; number < 1_000; number++) {
+      hub.publish("bulk", " ".repeat(40_000));
+      world.run(20);
+    }
+    hub.publish(TOPIC, "old");
+    world.run(120_000);
+    world.connect(gateway, hub);
+    world.run(2_000);
+    gateway.sync.replyMillis = () -> 3_000;
+    gateway.subscribe("bulk");
+    world.run(15_000);
+
+    Reader reader = gateway.replay(options -> {});
+    for (int added = 0; added < 3; added++) {
+      gateway.subscribe("topic" + added);
+      world.run(5_000);
+    }
+
+    assertThat(reader.texts).containsExactly("old");
+  }
+
   /** A batch takes 1.2 seconds on a link. Returns the device's subscriber. */
   private Reader listDuringBurst() {
     world.connect(gateway, hub);

@@ -360,7 +360,7 @@ public final class ReplicationEngine {
 
   /** This edge node wants more topics, so it reads all catalogs again. */
   public void topicsAdded() {
-    pulls.topicsAdded();
+    pulls.restartGatewayWait();
     catalogs.relistAll();
     cursors.uplinkRights().topicsChanged();
   }

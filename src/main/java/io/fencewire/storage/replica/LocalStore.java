@@ -359,6 +359,7 @@ public final class LocalStore {
     LogIndex log = topic.logs.get(id);
     if (log == null) {
       log = new LogIndex(topic, id, time, clock.tick());
+      log.setCreatedAt(clock.now());
       topic.add(log);
       unstoredLogs++;
     }

@@ -41,6 +41,7 @@ public final class LogIndex {
   private final TopicIndex topic;
   private final LogId id;
   private final long createdTick;
+  private long createdAt = TaskScheduler.NEVER;
   private long time;
 
   // The batches that are here.
@@ -115,6 +116,15 @@ public final class LogIndex {
     this.time = time;
     this.createdTick = tick;
     this.holeTick = tick;
+  }
+
+  void setCreatedAt(long now) {
+    createdAt = now;
+  }
+
+  /** When this node has learnt of the log. */
+  long createdAt() {
+    return createdAt;
   }
 
   // Events of the log's end.

@@ -87,8 +87,6 @@ public final class PullScheduler {
   // The logs whose authors wait for a copy, and when they last asked.
   private final Map<LogId, Long> preferred = new BoundedMap<>(PREFERRED_MAX, true);
 
-  private long topicsAddedAt = TaskScheduler.NEVER;
-
   /** Replies are validated in order. So topics with a slow validator have pulls of their own, one at a time. */
   private record Lane(ReplicaState replica, boolean isSlow) {}
 
@@ -153,12 +151,6 @@ public final class PullScheduler {
   /** This node has other gateways or more topics. The gateways get time to fetch what their hubs list. */
   public void restartGatewayWait() {
     gateway.restart();
-  }
-
-  /** This edge node wants more topics. */
-  public void topicsAdded() {
-    topicsAddedAt = clock.now();
-    restartGatewayWait();
   }
 
   /** A cursor waits for a batch of this log. */
@@ -577,11 +569,14 @@ public final class PullScheduler {
 
   /** A hub announces the recent batches of a gateway's new topic, but its catalog may arrive first. A pull would then repeat them. */
   private boolean awaitsAnnouncement(LogIndex log, LogIndex.Listing listing) {
-    return topicsAddedAt > clock.now() - RESERVE_MILLIS
+    boolean awaits = log.createdAt() > clock.now() - DEFER_MILLIS
         && log.highest() == 0
         && listing.table() == null
-        && replicas.topology().isHubOfThisGateway(listing.replica())
-        && clock.now() - defer(log).since < DEFER_MILLIS;
+        && replicas.topology().isHubOfThisGateway(listing.replica());
+    if (awaits) {
+      defer(log);
+    }
+    return awaits;
   }
 
   private Deferral defer(LogIndex log) {
