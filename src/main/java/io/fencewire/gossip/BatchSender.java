@@ -44,6 +44,7 @@ final class BatchSender {
 
   private Rank rank = Rank.NONE;
   private @Nullable Long directUntil;
+  private @Nullable Long switchedAt;
 
   private final GossipLink link;
   private final SendWindow window;
@@ -139,12 +140,21 @@ final class BatchSender {
    * unless the backlog is so long that a push could move the gateway's window past it. Then the
    * gateway fetches the backlog in order, and asks for pushes when it is near the end.
    */
-  void switchToGateway(LogState log) {
-    if (isOwn(log)) {
-      CachedBatch oldest = offeredFrom(log, 1);
-      boolean isNear = oldest == null || log.seen() - oldest.number() < RepairScheduler.ASKED_MAX;
-      link.stateOf(log.id()).setMode(isNear ? PeerLogState.Mode.TRIAL : PeerLogState.Mode.ANNOUNCE);
+  void switchToGateway(LogState log, long now) {
+    if (!isOwn(log)) {
+      return;
     }
+    switchedAt = now;
+    CachedBatch oldest = offeredFrom(log, 1);
+    long first = oldest == null ? log.seen() + 1 : oldest.number();
+    boolean isNear = log.seen() - first < RepairScheduler.ASKED_MAX;
+    PeerLogState.Mode mode = isNear ? PeerLogState.Mode.TRIAL : PeerLogState.Mode.ANNOUNCE;
+    link.stateOf(log.id()).restart(mode, first, log.seen());
+  }
+
+  /** Whether the peer has become this node's gateway so lately that it may still be fetching a backlog. */
+  private boolean hasJustSwitched(long now) {
+    return switchedAt != null && now - switchedAt < RepairScheduler.SLOW_NANOS;
   }
 
   /** The other end requests batches, and perhaps all that follow. */
@@ -489,7 +499,7 @@ final class BatchSender {
       }
     } else if (isAuthor
         ? known.mayReport(now)
-        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now)) {
+        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now) || (ours && hasJustSwitched(now))) {
       control.announce(log, now);
     } else if (known.hasOtherSource()
         && !ours
@@ -506,12 +516,14 @@ final class BatchSender {
 
   /** A peer that is too slow to catch up skips ahead. A released one would never fetch the rest. */
   private boolean isRepairFirst(long now) {
-    return link.dependsOnRepair() || now - link.liveAt() < RepairScheduler.SLOW_NANOS;
+    return link.dependsOnRepair()
+        || now - link.liveAt() < RepairScheduler.SLOW_NANOS
+        || hasJustSwitched(now);
   }
 
   private void announceInstead(CachedBatch entry, PeerLogState known, long now) {
     known.markUnsent(entry.number());
-    if (entry.number() - known.announcedTo() > RepairScheduler.ASKED_MAX) {
+    if (entry.number() - known.announcedTo() > RepairScheduler.ASKED_MAX || hasJustSwitched(now)) {
       control.announce(entry.log(), now);
     } else {
       control.announceLater(entry.log(), now);

@@ -78,8 +78,11 @@ final class PeerLogState {
     return mode;
   }
 
-  void setMode(Mode next) {
+  /** The link carries this log after a pause. The other end may lack these batches. */
+  void restart(Mode next, long from, long to) {
     mode = next;
+    unsentFrom = from;
+    unsentTo = to;
   }
 
   // What the other end has.

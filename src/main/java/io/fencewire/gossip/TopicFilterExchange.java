@@ -62,6 +62,10 @@ final class TopicFilterExchange {
   private List<GossipLink> uplinks = List.of();
 
   private @Nullable Long caughtUpAt;
+
+  /** A link that has left the reserve can't wait for the next announcement, which decides what is pushed on it. */
+  private boolean hasUseChanged;
+
   private long sendAt;
   private long announceAt;
 
@@ -238,6 +242,7 @@ final class TopicFilterExchange {
     if (link.isUnused() != isUnused(link)) {
       link.setUnused(isUnused(link));
       unannounced.computeIfAbsent(link, none -> new FilterChange()).add(TopicFilter.NONE, false);
+      hasUseChanged = true;
       send(link);
       onUseChanged.accept(link);
     }
@@ -365,7 +370,8 @@ final class TopicFilterExchange {
       links.stream().filter(link -> !wanted.isDevice(link)).forEach(this::send);
       sendAt = now + PAUSE_NANOS + NANOS_PER_TOPIC * wanted.ofNode().topics().size();
     }
-    if (!unannounced.isEmpty() && now - announceAt >= 0) {
+    if (!unannounced.isEmpty() && (hasUseChanged || now - announceAt >= 0)) {
+      hasUseChanged = false;
       announceAt = now + PAUSE_NANOS + NANOS_PER_LOG * logs.size() * unannounced.size() / 8;
       unannounced.forEach((link, change) -> announceNew(link, change, now));
       unannounced.clear();
@@ -395,7 +401,7 @@ final class TopicFilterExchange {
       added.forEach(log -> link.sender().hideBefore(log, since));
     }
     if (link.isToGateway()) {
-      added.forEach(link.sender()::switchToGateway);
+      added.forEach(log -> link.sender().switchToGateway(log, now));
     }
     link.announce(added.stream(), now);
   }

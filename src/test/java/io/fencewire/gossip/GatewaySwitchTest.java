@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What gossip offers and waits for when a device changes its gateway. */
@@ -58,7 +59,7 @@ class GatewaySwitchTest {
     world.connect(device, first);
     Reader orders = hub.subscribe("orders");
     use(device, first);
-    publishOrders(device, older);
+    publishOrders(device, older, 0);
     world.run(40_000);
     for (int i = 0; i < 50; i++) {
       device.publish("orders", " ".repeat(16_000));
@@ -74,9 +75,15 @@ class GatewaySwitchTest {
     assertThat(orders.texts.size()).isEqualTo(older + 51);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"new", "in reserve", "used before"})
-  void aPushDoesNotMakeTheNextGatewayGiveUpALongBacklog(String nextLink) {
+  @ParameterizedTest(name = "{1} batches of {2} bytes, to a gateway that is {0}")
+  @CsvSource({
+    "new, 1500, 0",
+    "in reserve, 1500, 0",
+    "used before, 1500, 0",
+    "new, 480, 16000",
+    "in reserve, 480, 16000"
+  })
+  void aPushDoesNotMakeTheNextGatewayGiveUpABacklog(String nextLink, int backlog, int bytes) {
     Node first = world.node().gateway();
     Node second = world.node().gateway();
     Node device = world.node().preferringGateway();
@@ -88,26 +95,78 @@ class GatewaySwitchTest {
     }
     Reader orders = hub.subscribe("orders");
     use(device, nextLink.equals("used before") ? second : first);
-    publishOrders(device, 10);
+    publishOrders(device, 10, 0);
     use(device, first);
     world.run(40_000);
     first.losesInput = true;
-    publishOrders(device, 1_500);
+    publishOrders(device, backlog, bytes);
     if (nextLink.equals("new")) {
       world.connect(device, second);
-      world.run(100);
+      world.run(200);
     }
+    world.nanosPerByte = 2_000;
 
     choose(device, second);
-    publishOrders(device, 1_500);
-    world.run(100);
+    publishOrders(device, 1_500, 0);
+    world.run(20_000);
+
+    assertThat(orders.texts.size()).isEqualTo(10 + backlog + 1_500);
+  }
+
+  @Test
+  void aSwitchRightAfterANewFilterKeepsTheBacklogToo() {
+    world.delayMaxNanos = 1_000;
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    Wire uplink = Objects.requireNonNull(world.connect(first, hub));
+    world.connect(second, hub);
+    world.connect(device, first);
+    world.connect(device, second);
+    Reader orders = hub.subscribe("orders");
+    use(device, first);
+    publishOrders(device, 10, 0);
+    world.run(50_000);
+    first.losesInput = true;
+    publishOrders(device, 1_500, 0);
+    uplink.cut(); // the gateway's next filter names no hub
+    world.run(3);
+
+    choose(device, second);
+    publishOrders(device, 1_500, 0);
+    world.run(1_000);
 
     assertThat(orders.texts.size()).isEqualTo(3_010);
   }
 
-  private void publishOrders(Node device, int count) {
+  @ParameterizedTest(name = "of {0} batches")
+  @ValueSource(ints = {400, 1_500})
+  void aGatewayThatHasTheBacklogAlreadyGetsNewMessagesSoon(int backlog) {
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    for (Node gateway : List.of(first, second)) {
+      world.connect(gateway, hub);
+      world.connect(device, gateway);
+    }
+    second.subscribe("orders");
+    Reader orders = hub.subscribe("orders");
+    use(device, first);
+    publishOrders(device, backlog, 0);
+    world.run(500);
+
+    choose(device, second);
+    world.run(500);
+
+    for (int sent = backlog; sent < backlog + 1_500; sent += 100) {
+      publishOrders(device, 100, 0);
+      assertThat(orders.texts.size()).as("a second after it").isGreaterThan(sent);
+    }
+  }
+
+  private void publishOrders(Node device, int count, int padding) {
     for (int i = 0; i < count; i++) {
-      device.publish("orders", "order");
+      device.publish("orders", "order" + " ".repeat(padding));
       world.run(10);
     }
   }
