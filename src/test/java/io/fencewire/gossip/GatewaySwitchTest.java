@@ -18,19 +18,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GatewaySwitchTest {
   private final GossipWorld world = new GossipWorld(3);
   private final Node hub = world.node();
+  private final Node first = world.node().gateway();
+  private final Node second = world.node().gateway();
+  private final Node device = world.node().preferringGateway();
 
   @Test
   void theNextGatewayGetsWhatTheLastMayHaveLostAndNoOlderHistory() {
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     world.listConnections();
     for (Node gateway : List.of(first, second)) {
       world.connect(gateway, hub);
       world.connect(device, gateway);
     }
     Reader orders = hub.subscribe("orders");
-    use(device, first);
+    use(first);
     for (int i = 0; i < 20; i++) {
       device.publish("orders", "old");
       world.run(1_000);
@@ -41,7 +41,7 @@ class GatewaySwitchTest {
     world.run(5_000);
     int sent = device.batches;
 
-    use(device, second);
+    use(second);
 
     assertThat(orders.texts).hasSize(21).endsWith("lost");
     assertThat(device.batches - sent).isOne();
@@ -51,15 +51,12 @@ class GatewaySwitchTest {
   @ValueSource(ints = {0, LogState.WINDOW})
   void aMessageOfTheMomentOfTheSwitchDoesNotWaitForTheBacklog(int older) {
     world.nanosPerByte = 10_000;
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     world.connect(first, hub);
     world.connect(second, hub);
     world.connect(device, first);
     Reader orders = hub.subscribe("orders");
-    use(device, first);
-    publishOrders(device, older, 0);
+    use(first);
+    publishOrders(older, 0);
     world.run(40_000);
     for (int i = 0; i < 50; i++) {
       device.publish("orders", " ".repeat(16_000));
@@ -68,7 +65,7 @@ class GatewaySwitchTest {
     world.connect(device, second);
     world.run(2_000);
 
-    choose(device, second);
+    choose(second);
     device.publish("orders", "new");
     world.run(4_000);
 
@@ -84,9 +81,6 @@ class GatewaySwitchTest {
     "in reserve, 480, 16000"
   })
   void aPushDoesNotMakeTheNextGatewayGiveUpABacklog(String nextLink, int backlog, int bytes) {
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     world.connect(first, hub);
     world.connect(second, hub);
     world.connect(device, first);
@@ -94,20 +88,20 @@ class GatewaySwitchTest {
       world.connect(device, second);
     }
     Reader orders = hub.subscribe("orders");
-    use(device, nextLink.equals("used before") ? second : first);
-    publishOrders(device, 10, 0);
-    use(device, first);
+    use(nextLink.equals("used before") ? second : first);
+    publishOrders(10, 0);
+    use(first);
     world.run(40_000);
     first.losesInput = true;
-    publishOrders(device, backlog, bytes);
+    publishOrders(backlog, bytes);
     if (nextLink.equals("new")) {
       world.connect(device, second);
       world.run(200);
     }
     world.nanosPerByte = 2_000;
 
-    choose(device, second);
-    publishOrders(device, 1_500, 0);
+    choose(second);
+    publishOrders(1_500, 0);
     world.run(20_000);
 
     assertThat(orders.texts.size()).isEqualTo(10 + backlog + 1_500);
@@ -116,24 +110,21 @@ class GatewaySwitchTest {
   @Test
   void aSwitchRightAfterANewFilterKeepsTheBacklogToo() {
     world.delayMaxNanos = 1_000;
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     Wire uplink = Objects.requireNonNull(world.connect(first, hub));
     world.connect(second, hub);
     world.connect(device, first);
     world.connect(device, second);
     Reader orders = hub.subscribe("orders");
-    use(device, first);
-    publishOrders(device, 10, 0);
+    use(first);
+    publishOrders(10, 0);
     world.run(50_000);
     first.losesInput = true;
-    publishOrders(device, 1_500, 0);
+    publishOrders(1_500, 0);
     uplink.cut(); // the gateway's next filter names no hub
     world.run(3);
 
-    choose(device, second);
-    publishOrders(device, 1_500, 0);
+    choose(second);
+    publishOrders(1_500, 0);
     world.run(1_000);
 
     assertThat(orders.texts.size()).isEqualTo(3_010);
@@ -142,29 +133,26 @@ class GatewaySwitchTest {
   @ParameterizedTest(name = "of {0} batches")
   @ValueSource(ints = {400, 1_500})
   void aGatewayThatHasTheBacklogAlreadyGetsNewMessagesSoon(int backlog) {
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     for (Node gateway : List.of(first, second)) {
       world.connect(gateway, hub);
       world.connect(device, gateway);
     }
     second.subscribe("orders");
     Reader orders = hub.subscribe("orders");
-    use(device, first);
-    publishOrders(device, backlog, 0);
+    use(first);
+    publishOrders(backlog, 0);
     world.run(500);
 
-    choose(device, second);
+    choose(second);
     world.run(500);
 
     for (int sent = backlog; sent < backlog + 1_500; sent += 100) {
-      publishOrders(device, 100, 0);
+      publishOrders(100, 0);
       assertThat(orders.texts.size()).as("a second after it").isGreaterThan(sent);
     }
   }
 
-  private void publishOrders(Node device, int count, int padding) {
+  private void publishOrders(int count, int padding) {
     for (int i = 0; i < count; i++) {
       device.publish("orders", "order" + " ".repeat(padding));
       world.run(10);
@@ -174,9 +162,6 @@ class GatewaySwitchTest {
   @Test
   void lookupsGoToAGatewayThatWasInReserve() {
     String topic = TopicMessage.OF_NODES + "cards";
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     for (Node gateway : List.of(first, second)) {
       world.connect(gateway, hub);
       world.connect(device, gateway);
@@ -184,12 +169,12 @@ class GatewaySwitchTest {
     Reader lookups = hub.subscribe(topic);
     world.run(1_000);
 
-    use(device, first);
+    use(first);
     device.publish(topic, "through the first");
     world.run(1_000);
     assertThat(lookups.texts).containsExactly("through the first");
 
-    use(device, second);
+    use(second);
     device.publish(topic, "through the second");
     world.run(1_000);
     assertThat(lookups.texts).containsExactly("through the first", "through the second");
@@ -197,15 +182,12 @@ class GatewaySwitchTest {
 
   @Test
   void aDeviceWaitsForWhatOnlyItsNextGatewayCanFetch() {
-    Node first = world.node().gateway();
-    Node second = world.node().gateway();
-    Node device = world.node().preferringGateway();
     Wire uplink = Objects.requireNonNull(world.connect(first, hub));
     world.connect(second, hub);
     world.connect(device, first);
     world.connect(device, second);
     Reader prices = device.subscribe("prices");
-    use(device, first);
+    use(first);
     hub.publish("prices", "first");
     world.run(1_000);
 
@@ -219,17 +201,17 @@ class GatewaySwitchTest {
     world.run(15_000);
     assertThat(prices.texts).containsExactly("first");
 
-    use(device, second);
+    use(second);
 
     assertThat(prices.texts).containsExactly("first", "late", "next");
   }
 
-  private void use(Node device, Node gateway) {
-    choose(device, gateway);
+  private void use(Node gateway) {
+    choose(gateway);
     world.run(10_000);
   }
 
-  private static void choose(Node device, Node gateway) {
+  private void choose(Node gateway) {
     device.turn(
         () -> device.gossip.filters().choose(UplinkChoice.NONE.withGateway(gateway.id, true)));
   }
