@@ -23,12 +23,18 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TcpClientConfig;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,20 +49,25 @@ class PunchTest {
   private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   private final Vertx vertx = Vertx.vertx();
-  private final List<NetSocket> met = new CopyOnWriteArrayList<>();
+  private final List<Socket> met = new ArrayList<>();
+  private final ExecutorService forwarders = Executors.newCachedThreadPool();
   private final NetServer relay =
       await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
   private final List<NetClient> clients = new CopyOnWriteArrayList<>();
   private final int port = PortAllocator.reserve();
 
   @AfterEach
-  void close() {
+  void close() throws IOException {
     clients.forEach(client -> await(client.close()));
     await(vertx.close());
+    for (Socket socket : met) {
+      socket.close();
+    }
+    forwarders.shutdown();
   }
 
   @Test
-  void bothEndsDialFromThePortOfAnOpenConnectionAndOneActsAsTheServer() {
+  void bothEndsDialFromThePortOfAnOpenConnectionAndOneActsAsTheServer() throws IOException {
     ListenAddress first = portInUse();
     ListenAddress second = portInUse();
     Future<ConnectAnswer> one = punch(1, first, 2);
@@ -75,14 +86,14 @@ class PunchTest {
         .containsOnly(ends.get(0).session());
     assertThat(ends).extracting(end -> end.address().port()).containsOnly(0);
     assertThat(met)
-        .extracting(socket -> socket.remoteAddress().port())
+        .extracting(Socket::getPort)
         .containsExactlyInAnyOrder(first.port(), second.port());
   }
 
   /** Whichever of them begins the handshake. */
   @ParameterizedTest
   @CsvSource({"1, 2", "2, 1"})
-  void anotherNodeAtThatAddressIsRefused(int key, int stranger) {
+  void anotherNodeAtThatAddressIsRefused(int key, int stranger) throws IOException {
     PeerId self = identity(key).peerId();
     boolean isClient = self.compareTo(identity(stranger).peerId()) < 0;
     int expected = IntStream.iterate(3, next -> next + 1)
@@ -155,15 +166,27 @@ class PunchTest {
             TIMEOUT_NANOS);
   }
 
-  private void join() {
-    await(vertx
-        .createNetServer()
-        .connectHandler(socket -> {
-          met.add(socket.pause());
-          if (met.size() == 2) {
-            var unused = Future.join(met.get(0).pipeTo(socket), socket.pipeTo(met.get(0)));
-          }
-        })
-        .listen(port, "127.0.0.1"));
+  /**
+   * Opens the port that both are dialling already, and joins their sockets. A Vert.x server would drop a socket that
+   * arrives just after its bind, and a punch does not dial again once its socket was open.
+   */
+  private void join() throws IOException {
+    try (ServerSocket listener = new ServerSocket(port, 2, InetAddress.getLoopbackAddress())) {
+      listener.setSoTimeout((int) Duration.ofNanos(TIMEOUT_NANOS).toMillis());
+      met.add(listener.accept());
+      met.add(listener.accept());
+    }
+    forward(met.get(0), met.get(1));
+    forward(met.get(1), met.get(0));
+  }
+
+  private void forward(Socket from, Socket to) {
+    forwarders.execute(() -> {
+      try (to) {
+        from.getInputStream().transferTo(to.getOutputStream());
+      } catch (IOException closed) {
+        // One end is gone, and the other learns of it by the close.
+      }
+    });
   }
 }
