@@ -499,7 +499,7 @@ final class BatchSender {
       }
     } else if (isAuthor
         ? known.mayReport(now)
-        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now) || (ours && hasJustSwitched(now))) {
+        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now) || (ours && isSource(known, now))) {
       control.announce(log, now);
     } else if (known.hasOtherSource()
         && !ours
@@ -512,6 +512,11 @@ final class BatchSender {
     } else {
       control.announceLater(log, now);
     }
+  }
+
+  /** Whether the peer is a gateway that relies on this node for an own log. Just after a switch, its last source may be gone. */
+  private boolean isSource(PeerLogState known, long now) {
+    return link.isToGateway() && (!known.hasOtherSource() || hasJustSwitched(now));
   }
 
   /** A peer that is too slow to catch up skips ahead. A released one would never fetch the rest. */

@@ -152,9 +152,31 @@ class GatewaySwitchTest {
     }
   }
 
+  @Test
+  void theFirstMessageLongAfterAQuietSwitchReachesTheGatewayAtOnce() {
+    for (Node gateway : List.of(first, second)) {
+      world.connect(gateway, hub);
+      world.connect(device, gateway);
+    }
+    Reader orders = second.subscribe("orders");
+    use(first);
+    publishOrders(600, 0);
+    world.run(500);
+    choose(second);
+    world.run(35_000);
+
+    publishOrders(50, 0);
+
+    assertThat(orders.texts.size()).isGreaterThan(600);
+  }
+
   private void publishOrders(int count, int padding) {
+    publishOrders(device, count, padding);
+  }
+
+  private void publishOrders(Node author, int count, int padding) {
     for (int i = 0; i < count; i++) {
-      device.publish("orders", "order" + " ".repeat(padding));
+      author.publish("orders", "order" + " ".repeat(padding));
       world.run(10);
     }
   }
