@@ -153,7 +153,7 @@ final class BatchSender {
   }
 
   /** Whether the peer has become this node's gateway so lately that it may still be fetching a backlog. */
-  private boolean hasJustSwitched(long now) {
+  boolean hasJustSwitched(long now) {
     return switchedAt != null && now - switchedAt < RepairScheduler.SLOW_NANOS;
   }
 

@@ -63,6 +63,9 @@ final class TopicFilterExchange {
 
   private @Nullable Long caughtUpAt;
 
+  /** The same, but not just after a switch: the gateway may then have yet to request the backlog. */
+  private @Nullable Long deliveredAt;
+
   /** A link that has left the reserve can't wait for the next announcement, which decides what is pushed on it. */
   private boolean hasUseChanged;
 
@@ -380,6 +383,9 @@ final class TopicFilterExchange {
         && !uplinks.isEmpty()
         && uplinks.stream().noneMatch(link -> link.sender().hasBacklog())) {
       caughtUpAt = now;
+      if (uplinks.stream().noneMatch(link -> link.sender().hasJustSwitched(now))) {
+        deliveredAt = now;
+      }
     }
   }
 
@@ -395,9 +401,9 @@ final class TopicFilterExchange {
     added.stream()
         .filter(log -> !before.matches(log.topic()))
         .forEach(log -> link.sender().hideBefore(log, now - LATE_NANOS));
-    if (caughtUpAt != null
+    if (deliveredAt != null
         && link.isToGateway()) { // it has none of them, and would ask for the oldest first
-      long since = caughtUpAt - SWITCH_NANOS;
+      long since = deliveredAt - SWITCH_NANOS;
       added.forEach(log -> link.sender().hideBefore(log, since));
     }
     if (link.isToGateway()) {

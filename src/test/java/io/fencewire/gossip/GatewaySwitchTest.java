@@ -170,6 +170,30 @@ class GatewaySwitchTest {
     assertThat(orders.texts.size()).isGreaterThan(600);
   }
 
+  @Test
+  void aSecondBreakDuringTheCatchUpHidesNoBacklog() {
+    world.connect(first, hub);
+    Wire lan = Objects.requireNonNull(world.connect(device, first));
+    Reader orders = hub.subscribe("orders");
+    use(first);
+    publishOrders(10, 0);
+    world.run(40_000);
+    lan.cut();
+    publishOrders(3_000, 0);
+    world.run(35_000);
+    world.nanosPerByte = 2_000;
+    lan = Objects.requireNonNull(world.connect(device, first));
+    world.run(150);
+
+    lan.cut();
+    world.run(1_000);
+    world.connect(device, first);
+    publishOrders(300, 0);
+    world.run(20_000);
+
+    assertThat(orders.texts.size()).isEqualTo(3_310);
+  }
+
   private void publishOrders(int count, int padding) {
     publishOrders(device, count, padding);
   }
