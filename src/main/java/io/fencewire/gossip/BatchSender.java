@@ -136,12 +136,12 @@ final class BatchSender {
   }
 
   /**
-   * This node begins to use the peer as its gateway. New batches of an own log are pushed at once,
+   * This node begins to use the peer as its gateway. New batches of a log that it writes are pushed at once,
    * unless the backlog is so long that a push could move the gateway's window past it. Then the
    * gateway fetches the backlog in order, and asks for pushes when it is near the end.
    */
   void switchToGateway(LogState log, long now) {
-    if (!isOwn(log)) {
+    if (TopicMessage.isInternal(log.topic())) {
       return;
     }
     switchedAt = now;

@@ -103,6 +103,7 @@ final class GossipEngine {
     this.turnAt = now;
     this.wanted = new WantedTopics(options.carry());
     this.filters = new TopicFilterExchange(
+        writer.self(),
         wanted,
         links,
         logs,

@@ -38,6 +38,7 @@ final class TopicFilterExchange {
   /** A failover takes less than this. So a device offers its next gateway no batch that was older when it began. */
   private static final long SWITCH_NANOS = 30_000_000_000L;
 
+  private final PeerId self;
   private final WantedTopics wanted;
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
@@ -92,6 +93,7 @@ final class TopicFilterExchange {
   }
 
   TopicFilterExchange(
+      PeerId self,
       WantedTopics wanted,
       Collection<GossipLink> links,
       LogRegistry logs,
@@ -104,6 +106,7 @@ final class TopicFilterExchange {
     this.onUseChanged = onUseChanged;
     this.onDeniedDevice = onDeniedDevice;
     this.onGateways = onGateways;
+    this.self = self;
     this.wanted = wanted;
     this.links = links;
     this.logs = logs;
@@ -407,7 +410,9 @@ final class TopicFilterExchange {
       added.forEach(log -> link.sender().hideBefore(log, since));
     }
     if (link.isToGateway()) {
-      added.forEach(log -> link.sender().switchToGateway(log, now));
+      added.stream()
+          .filter(log -> log.id().author().equals(self))
+          .forEach(log -> link.sender().switchToGateway(log, now));
     }
     link.announce(added.stream(), now);
   }

@@ -194,6 +194,28 @@ class GatewaySwitchTest {
     assertThat(orders.texts.size()).isEqualTo(3_310);
   }
 
+  @Test
+  void aPushFromAnotherJvmOfTheDeviceOvertakesNoBacklog() {
+    Node sibling = world.sibling(device).preferringGateway();
+    for (Node gateway : List.of(first, second)) {
+      world.connect(gateway, hub);
+      world.connect(device, gateway);
+    }
+    Reader orders = hub.subscribe("orders");
+    use(first);
+    publishOrders(sibling, 10, 0);
+    world.run(40_000);
+    first.losesInput = true;
+    publishOrders(sibling, 1_500, 0);
+    world.nanosPerByte = 2_000;
+
+    choose(second);
+    publishOrders(sibling, 1_500, 0);
+    world.run(20_000);
+
+    assertThat(orders.texts.size()).isEqualTo(3_010);
+  }
+
   private void publishOrders(int count, int padding) {
     publishOrders(device, count, padding);
   }
