@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +154,7 @@ final class BatchSender {
   }
 
   /** Whether the peer has become this node's gateway so lately that it may still be fetching a backlog. */
-  boolean hasJustSwitched(long now) {
+  private boolean hasJustSwitched(long now) {
     return switchedAt != null && now - switchedAt < RepairScheduler.SLOW_NANOS;
   }
 
@@ -212,11 +213,11 @@ final class BatchSender {
     return link.isOurs() ? log.heldFrom(from) : log.forwardableFrom(from);
   }
 
-  /** Offers it no batch of this log that arrived here before that time. */
-  void hideBefore(LogState log, long time) {
+  /** Offers it only the batches of this log that follow the last old one. */
+  void hideHistory(LogState log, Predicate<CachedBatch> isOld) {
     long floor = log.seen() + 1;
     CachedBatch last = log.held(floor - 1);
-    while (last != null && last.acceptedAt() - time >= 0) {
+    while (last != null && !isOld.test(last)) {
       last = log.held(--floor - 1);
     }
     link.stateOf(log.id()).setFloor(last == null ? 1 : floor);
@@ -562,7 +563,7 @@ final class BatchSender {
     link.stateOf(entry.log().id()).markSent(entry.number());
     window.charge(entry.batch(), now);
     if (!link.isOurs()) {
-      entry.handOver();
+      entry.markSent(now);
     }
   }
 }

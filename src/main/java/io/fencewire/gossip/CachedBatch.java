@@ -30,6 +30,7 @@ final class CachedBatch {
   private long order;
   private Batch passed;
   private boolean handedOver;
+  private long sharedAt;
   private List<GossipLink> scheduled = List.of();
   private List<GossipLink> withheldFrom = List.of();
 
@@ -74,6 +75,7 @@ final class CachedBatch {
     this.batch = batch;
     this.position = position;
     this.acceptedAt = acceptedAt;
+    this.sharedAt = acceptedAt;
     this.holders = new ArrayList<>(holders);
     this.use = use;
     this.items = items;
@@ -169,6 +171,17 @@ final class CachedBatch {
 
   void handOver() {
     handedOver = true;
+  }
+
+  /** It is sent to a peer now. */
+  void markSent(long now) {
+    sharedAt = isHandedOver() ? sharedAt : now;
+    handOver();
+  }
+
+  /** Whether it had come from a peer, or had been sent to one, before that time. */
+  boolean wasSharedBefore(long time) {
+    return isHandedOver() && sharedAt - time < 0;
   }
 
   /** The server's send queue was full. */

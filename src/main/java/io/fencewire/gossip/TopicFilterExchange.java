@@ -35,7 +35,7 @@ final class TopicFilterExchange {
    */
   static final long LATE_NANOS = 90_000_000_000L;
 
-  /** A failover takes less than this. So a device offers its next gateway no batch that was older when it began. */
+  /** A failover takes less than this. So a device offers its next gateway no batch that it had sent this long before the failover began. */
   private static final long SWITCH_NANOS = 30_000_000_000L;
 
   private final PeerId self;
@@ -63,9 +63,6 @@ final class TopicFilterExchange {
   private List<GossipLink> uplinks = List.of();
 
   private @Nullable Long caughtUpAt;
-
-  /** The same, but not just after a switch: the gateway may then have yet to request the backlog. */
-  private @Nullable Long deliveredAt;
 
   /** A link that has left the reserve can't wait for the next announcement, which decides what is pushed on it. */
   private boolean hasUseChanged;
@@ -386,9 +383,6 @@ final class TopicFilterExchange {
         && !uplinks.isEmpty()
         && uplinks.stream().noneMatch(link -> link.sender().hasBacklog())) {
       caughtUpAt = now;
-      if (uplinks.stream().noneMatch(link -> link.sender().hasJustSwitched(now))) {
-        deliveredAt = now;
-      }
     }
   }
 
@@ -403,11 +397,12 @@ final class TopicFilterExchange {
     TopicFilter before = Objects.requireNonNullElse(change.firstSent, TopicFilter.ALL);
     added.stream()
         .filter(log -> !before.matches(log.topic()))
-        .forEach(log -> link.sender().hideBefore(log, now - LATE_NANOS));
-    if (deliveredAt != null
+        .forEach(log ->
+            link.sender().hideHistory(log, entry -> now - entry.acceptedAt() > LATE_NANOS));
+    if (caughtUpAt != null
         && link.isToGateway()) { // it has none of them, and would ask for the oldest first
-      long since = deliveredAt - SWITCH_NANOS;
-      added.forEach(log -> link.sender().hideBefore(log, since));
+      long since = caughtUpAt - SWITCH_NANOS;
+      added.forEach(log -> link.sender().hideHistory(log, entry -> entry.wasSharedBefore(since)));
     }
     if (link.isToGateway()) {
       added.stream()

@@ -170,8 +170,9 @@ class GatewaySwitchTest {
     assertThat(orders.texts.size()).isGreaterThan(600);
   }
 
-  @Test
-  void aSecondBreakDuringTheCatchUpHidesNoBacklog() {
+  @ParameterizedTest(name = "at a {0}")
+  @ValueSource(strings = {"gateway", "hub"})
+  void aSecondBreakDuringTheCatchUpHidesNoBacklog(String uplink) {
     world.connect(first, hub);
     Wire lan = Objects.requireNonNull(world.connect(device, first));
     Reader orders = hub.subscribe("orders");
@@ -182,16 +183,44 @@ class GatewaySwitchTest {
     publishOrders(3_000, 0);
     world.run(35_000);
     world.nanosPerByte = 2_000;
-    lan = Objects.requireNonNull(world.connect(device, first));
+    boolean isHub = uplink.equals("hub");
+    if (isHub) {
+      device.turn(() -> device.gossip.filters().choose(UplinkChoice.NONE));
+    }
+    Wire brief = Objects.requireNonNull(world.connect(device, isHub ? hub : first));
     world.run(150);
 
-    lan.cut();
+    brief.cut();
     world.run(1_000);
     world.connect(device, first);
+    choose(first);
     publishOrders(300, 0);
     world.run(20_000);
 
     assertThat(orders.texts.size()).isEqualTo(3_310);
+  }
+
+  @Test
+  void aGatewayThatKeepsRestartingIsSentNoLongerHistory() {
+    world.connect(first, hub);
+    world.connect(device, first);
+    Reader orders = hub.subscribe("orders");
+    use(first);
+    publishOrders(10, 0);
+    world.run(40_000);
+
+    int sent = 0;
+    for (int restarts = 0; restarts < 30; restarts++) {
+      sent = device.batches;
+      first.restart();
+      world.connect(first, hub);
+      world.connect(device, first);
+      publishOrders(10, 0);
+      world.run(9_900);
+    }
+
+    assertThat(orders.texts.size()).isEqualTo(310);
+    assertThat(device.batches - sent).as("the new batches, and those of 30 s").isBetween(30, 50);
   }
 
   @Test
