@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** A command from deploy/ as the launcher would check it, with what it names in this folder. */
-record CheckedStart(Launch launch) {
+record CheckedStart(Launch launch, Path folder) {
   private static final String ETC = "/etc/fencewire/";
+  private static final String DATA = "/var/lib/fencewire";
 
   /** Some address that is not loopback. */
   private static final String ELSEWHERE = "192.0.2.99";
@@ -44,11 +45,22 @@ record CheckedStart(Launch launch) {
         .map(word -> word.substring(2).split("=", 2))
         .forEach(property -> properties.put(property[0], property[1]));
     List<Launch> launched = new ArrayList<>();
-    Surroundings around = new Surroundings(environment, properties, NodeVerticle.class.getName());
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.replaceAll((name, value) -> withDataIn(folder, value));
+    Surroundings around = new Surroundings(variables, properties, NodeVerticle.class.getName());
     String[] args = filled.subList(jar + 2, filled.size()).toArray(String[]::new);
     assertThat(CommandParser.run(args, around, launch -> launched.add(launch) ? 0 : 1))
         .isZero();
-    return new CheckedStart(launched.get(0));
+    return new CheckedStart(launched.get(0), folder);
+  }
+
+  /** Moves the data directory of these settings into the folder. The check creates it, which only root could do at its real place. */
+  static String withDataIn(Path folder, String settings) {
+    return settings.replace(DATA, data(folder));
+  }
+
+  private static String data(Path folder) {
+    return folder.resolve("data").toString().replace(File.separatorChar, '/');
   }
 
   /** The options its event bus would have. */
@@ -59,12 +71,12 @@ record CheckedStart(Launch launch) {
   /** Fails if its admin port would open without a token, or could not create the file. */
   void assertAdminToken() {
     assertThat(launch.admin().tokenFile().replace(File.separatorChar, '/'))
-        .matches("(/var/lib/fencewire/|\\./)?[\\w-]+\\.token");
+        .matches("(" + Pattern.quote(data(folder)) + "/|\\./)?[\\w-]+\\.token");
   }
 
   /** Fails if it could start as an open node, or could not write its membership. */
   void assertPrivate() {
-    assertThat(launch.node().member().folder()).hasParentRaw(Path.of("/var/lib/fencewire"));
+    assertThat(launch.node().member().folder()).hasParentRaw(Path.of(data(folder)));
   }
 
   /** Fails if it could not leave loopback without being asked for by name. */

@@ -166,7 +166,7 @@ class KubernetesTest {
   @Test
   void itsCommandPassesTheLaunchersCheck() throws IOException {
     for (String name : List.of("node.json", "bus.json", "cluster.xml")) {
-      Files.writeString(folder.resolve(name), file(name));
+      Files.writeString(folder.resolve(name), CheckedStart.withDataIn(folder, file(name)));
     }
     List<String> command = new ArrayList<>(texts(node, "command"));
     command.addAll(texts(node, "args"));
