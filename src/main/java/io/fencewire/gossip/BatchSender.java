@@ -213,7 +213,7 @@ final class BatchSender {
     return link.isOurs() ? log.heldFrom(from) : log.forwardableFrom(from);
   }
 
-  /** Offers it only the batches of this log that follow the last old one. */
+  /** Stops offering the peer the newest old batch of this log, and all batches before it. */
   void hideHistory(LogState log, Predicate<CachedBatch> isOld) {
     long floor = log.seen() + 1;
     CachedBatch last = log.held(floor - 1);
@@ -500,7 +500,9 @@ final class BatchSender {
       }
     } else if (isAuthor
         ? known.mayReport(now)
-        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now) || (ours && isSource(known, now))) {
+        : mode == PeerLogState.Mode.TRIAL
+            || log.isCarrier(now)
+            || (ours && isWaitingGateway(known, now))) {
       control.announce(log, now);
     } else if (known.hasOtherSource()
         && !ours
@@ -515,8 +517,11 @@ final class BatchSender {
     }
   }
 
-  /** Whether the peer is a gateway that relies on this node for an own log. Just after a switch, its last source may be gone. */
-  private boolean isSource(PeerLogState known, long now) {
+  /**
+   * Whether the peer is a gateway that gets this log only from this node. A gateway that has another
+   * source counts too just after a switch, because that source may have been the failed gateway.
+   */
+  private boolean isWaitingGateway(PeerLogState known, long now) {
     return link.isToGateway() && (!known.hasOtherSource() || hasJustSwitched(now));
   }
 

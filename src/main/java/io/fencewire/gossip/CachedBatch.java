@@ -173,7 +173,7 @@ final class CachedBatch {
     handedOver = true;
   }
 
-  /** It is sent to a peer now. */
+  /** Records a send to a peer. Only the first counts for {@link #wasSharedBefore}, or a repeated batch would never get old. */
   void markSent(long now) {
     sharedAt = isHandedOver() ? sharedAt : now;
     handOver();

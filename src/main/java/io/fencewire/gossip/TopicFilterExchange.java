@@ -35,7 +35,7 @@ final class TopicFilterExchange {
    */
   static final long LATE_NANOS = 90_000_000_000L;
 
-  /** A failover takes less than this. So a device offers its next gateway no batch that it had sent this long before the failover began. */
+  /** A device offers its next gateway again what it sent in this time before its uplink failed, because that may be lost. A failover takes less. */
   private static final long SWITCH_NANOS = 30_000_000_000L;
 
   private final PeerId self;
