@@ -2,10 +2,12 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.SyncMessage.UplinkChoice;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
+import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.List;
 import java.util.Objects;
@@ -164,6 +166,26 @@ class GatewaySwitchTest {
     world.run(500);
     choose(second);
     world.run(35_000);
+
+    publishOrders(50, 0);
+
+    assertThat(orders.texts.size()).isGreaterThan(600);
+  }
+
+  @Test
+  void aGatewayThatHadAnotherSourceGetsTheFirstMessageAfterASwitchAtOnce() {
+    world.connect(first, hub);
+    world.connect(second, hub);
+    world.connect(device, first);
+    Wire spare = Objects.requireNonNull(world.connect(device, second));
+    Reader orders = second.subscribe("orders");
+    use(first);
+    List<Published> published = device.publish("orders", "first");
+    publishOrders(599, 0);
+    world.run(500);
+    choose(second);
+    device.receives(spare, new StopPushMessage(List.of(published.get(0).log())));
+    world.run(5_000);
 
     publishOrders(50, 0);
 
