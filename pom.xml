@@ -5,7 +5,7 @@
 
   <groupId>io.fencewire</groupId>
   <artifactId>fencewire</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>jar</packaging>
   <name>Fencewire</name>
   <description>A peer node for the JVM on Vert.x: no stale task can harm a live connection.</description>

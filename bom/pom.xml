@@ -9,7 +9,7 @@
 
   <groupId>io.fencewire</groupId>
   <artifactId>fencewire-bom</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Fencewire BOM</name>
   <description>The versions of Fencewire's artifacts, and of the Netty that they need.</description>

@@ -1,8 +1,8 @@
 # The image of one JVM of a node, from the jar that Maven has made:
 #
-#   mvn -q -DskipTests package && docker build -t fencewire:0.6.0 -f deploy/Dockerfile .
+#   mvn -q -DskipTests package && docker build -t fencewire:0.7.0 -f deploy/Dockerfile .
 #   java -jar target/fencewire.jar init shops --hub HOST    (writes the invitation to hub-1.txt)
-#   docker run --rm -p 4130:4130 -e FENCEWIRE_PRESET=hub -e FENCEWIRE_DATA=. -e FENCEWIRE_NETWORK_INVITATION=fwinv1… -v alpha:/var/lib/fencewire fencewire:0.6.0
+#   docker run --rm -p 4130:4130 -e FENCEWIRE_PRESET=hub -e FENCEWIRE_DATA=. -e FENCEWIRE_NETWORK_INVITATION=fwinv1… -v alpha:/var/lib/fencewire fencewire:0.7.0
 #
 # The admin port is closed. deploy/README.md says how to open it with a token.
 #

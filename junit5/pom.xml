@@ -5,7 +5,7 @@
 
   <groupId>io.fencewire</groupId>
   <artifactId>fencewire-junit5</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Fencewire for JUnit 5</name>
   <description>Tests of applications that use Fencewire, with a network of real nodes.</description>
   <url>https://fencewire.io</url>

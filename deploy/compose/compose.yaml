@@ -24,7 +24,7 @@ x-environment: &environment
 
 services:
   one:
-    image: fencewire:0.6.0
+    image: fencewire:0.7.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: one
     entrypoint:
@@ -59,7 +59,7 @@ services:
     mem_limit: 512m
 
   two:
-    image: fencewire:0.6.0
+    image: fencewire:0.7.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: two
     depends_on: [one]
@@ -95,7 +95,7 @@ services:
     mem_limit: 512m
 
   three:
-    image: fencewire:0.6.0
+    image: fencewire:0.7.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: three
     depends_on: [two]

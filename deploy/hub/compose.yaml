@@ -11,7 +11,7 @@ name: fencewire-hub
 
 services:
   hub:
-    image: fencewire:0.6.0
+    image: fencewire:0.7.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     command: [-conf=/etc/fencewire/hub.json]
     environment: [FENCEWIRE_NETWORK_INVITATION]

@@ -6,7 +6,7 @@
 #   kubectl apply -f deploy/hub/kubernetes.yaml
 #   kubectl exec fencewire-hub-0 -- java -jar /opt/fencewire/fencewire.jar topic list --token-file admin.token
 #
-# Needs the image of deploy/Dockerfile as fencewire:0.6.0, and a default storage class.
+# Needs the image of deploy/Dockerfile as fencewire:0.7.0, and a default storage class.
 apiVersion: v1
 kind: Service
 metadata:
@@ -45,7 +45,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: hub
-          image: fencewire:0.6.0
+          image: fencewire:0.7.0
           args:
             - -conf=/etc/fencewire/hub.json
           env:

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.fencewire</groupId>
   <artifactId>fencewire-kafka-connect</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Fencewire for Kafka Connect</name>
   <description>A source connector that writes the messages of a Fencewire consumer group to Kafka.</description>
   <url>https://fencewire.io</url>

@@ -8,7 +8,7 @@
 #   kubectl create secret generic fencewire --from-file=node.key --from-file=bus.p12 --from-literal=invitation=fwinv1…
 #   kubectl apply -f fencewire.yaml
 #
-# Needs: the image of deploy/Dockerfile as fencewire:0.6.0, a storage class by default, and a network
+# Needs: the image of deploy/Dockerfile as fencewire:0.7.0, a storage class by default, and a network
 # plugin that honours a NetworkPolicy: Hazelcast's own traffic is protected by nothing else.
 #
 # KubernetesTest reads it as strict YAML. Every field must exist in the Kubernetes model with that type,
@@ -153,7 +153,7 @@ spec:
       initContainers:
         # A key file that others than its owner can read is refused, and a mounted secret is root's.
         - name: key
-          image: fencewire:0.6.0
+          image: fencewire:0.7.0
           command: [install, -m, "0400", /secret/node.key, /run/fencewire/node.key]
           securityContext:
             allowPrivilegeEscalation: false
@@ -164,7 +164,7 @@ spec:
             - { name: run, mountPath: /run/fencewire }
       containers:
         - name: node
-          image: fencewire:0.6.0
+          image: fencewire:0.7.0
           command:
             - java
             - -XX:MaxRAMPercentage=60

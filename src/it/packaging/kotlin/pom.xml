@@ -24,7 +24,7 @@
     <dependency>
       <groupId>io.fencewire</groupId>
       <artifactId>fencewire</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

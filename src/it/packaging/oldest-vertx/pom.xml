@@ -29,12 +29,12 @@
     <dependency>
       <groupId>io.fencewire</groupId>
       <artifactId>fencewire</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>io.fencewire</groupId>
       <artifactId>fencewire-junit5</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

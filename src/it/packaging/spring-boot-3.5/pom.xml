@@ -19,7 +19,7 @@
       <dependency>
         <groupId>io.fencewire</groupId>
         <artifactId>fencewire-bom</artifactId>
-        <version>0.6.0</version>
+        <version>0.7.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

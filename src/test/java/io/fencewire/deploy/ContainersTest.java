@@ -98,7 +98,7 @@ class ContainersTest {
     assertThat(services().keySet()).containsExactlyElementsOf(OURS);
     services().forEach((name, service) -> {
       assertThat(KEYS).as(name).containsAll(Yaml.map(service).keySet());
-      assertThat(at(service, "image")).as(name).isEqualTo("fencewire:0.6.0");
+      assertThat(at(service, "image")).as(name).isEqualTo("fencewire:0.7.0");
       assertThat(FOLDER.resolve((String) at(service, "build", "context")).normalize())
           .isEqualTo(Path.of(""));
       assertThat(Path.of((String) at(service, "build", "dockerfile"))).isEqualTo(DOCKERFILE);
