@@ -30,7 +30,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- The library needs only the core. The other modules have the newest version in which all are available. -->
     <vertx.core.version>5.2.5</vertx.core.version>
     <vertx.version>5.2.3</vertx.version>

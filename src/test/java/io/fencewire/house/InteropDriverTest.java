@@ -31,7 +31,7 @@ class InteropDriverTest {
       List<String> options = List.of(
           "-proc:none",
           "--release",
-          "17",
+          "25",
           "-d",
           classes.toString(),
           "-cp",

@@ -33,7 +33,7 @@ final class PlantedCode {
     StringWriter out = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
-      List<String> options = List.of("--release", "17", "-proc:none");
+      List<String> options = List.of("--release", "25", "-proc:none");
       if (!compiler.getTask(out, files, null, options, null, units).call()) {
         throw new IllegalArgumentException("planted code does not compile: " + out);
       }

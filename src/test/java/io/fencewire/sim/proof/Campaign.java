@@ -208,7 +208,7 @@ final class Campaign {
 
       private boolean hangs() {
         return index != NONE
-            && CLOCK.getThreadCpuTime(thread.getId()) - sinceNanos > patience.toNanos();
+            && CLOCK.getThreadCpuTime(thread.threadId()) - sinceNanos > patience.toNanos();
       }
 
       private @Nullable Violation violation() {

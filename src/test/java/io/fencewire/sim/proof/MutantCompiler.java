@@ -16,7 +16,7 @@ import javax.tools.ToolProvider;
 /** Compiles mutated files against the class path of this process, which it opens only once. */
 final class MutantCompiler implements Closeable {
   private static final List<String> OPTIONS =
-      List.of("--release", "17", "-proc:none", "-nowarn", "-g", "-XDstringConcat=inline");
+      List.of("--release", "25", "-proc:none", "-nowarn", "-g", "-XDstringConcat=inline");
 
   private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
   private final StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
