@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
@@ -129,7 +130,7 @@ class FloodTest {
 
   private static RawPeer connect(ListenAddress address, int key) throws IOException {
     RawPeer peer = RawPeer.dial(address, key);
-    peer.send(peer.challenge(2));
+    peer.send(peer.challenge(HandshakeSettings.EXTENSION_VERSION));
     assertThat(peer.next(HandshakeVerdict.class).accepted()).isTrue();
     return peer;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicySamples;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -82,7 +83,7 @@ class ProtocolDocTest {
     byte[] expected = Arrays.copyOf(
         MessageDigest.getInstance("SHA-256").digest("fencewire".getBytes(StandardCharsets.UTF_8)),
         ChallengeResponse.GENESIS_SIZE);
-    expected[32] = 2;
+    expected[32] = HandshakeSettings.EXTENSION_VERSION;
     for (int i : List.of(1, 3)) {
       assertThat(((ChallengeResponse) messages.get(i)).genesis().toArray()).isEqualTo(expected);
     }

@@ -74,6 +74,16 @@ public final class RawPeer implements AutoCloseable {
         genesis(extensionVersion), Bytes.wrap(new byte[32]), identity.sign(signed), 222);
   }
 
+  /** The responder's handshake, up to the initiator's proof. */
+  public void respond(int extensionVersion) throws IOException {
+    byte[] signed =
+        new ByteWriter(16).u64(next(ChallengeRequest.class).nonce()).u64(222).toArray();
+    send(
+        new ChallengeResponse(
+            genesis(extensionVersion), Bytes.wrap(new byte[32]), identity.sign(signed), 222),
+        new ChallengeRequest(17, 4130, NodeType.CLIENT, identity.peerId(), 111));
+  }
+
   /** A whole handshake without extensions. */
   public void shakeHands() throws IOException {
     send(challenge(0));

@@ -203,6 +203,7 @@ final class NoPeerReporter {
                 ? "the peer may be down, or behind a firewall"
                 : detail);
       case DIAL_FAILED -> "connect failed: " + detail;
+      case OUTDATED_VERSION -> reason.meaning() + (detail.isEmpty() ? "" : ": " + detail);
       default -> reason.meaning();
     };
   }

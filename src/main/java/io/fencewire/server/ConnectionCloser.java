@@ -226,7 +226,7 @@ final class ConnectionCloser {
       port.ended(connection, wasLive, ending);
     } else if (connection.isProven()) {
       if (!connection.membership().isEnrolling()) {
-        port.abandoned(connection.handshake().proven(), ending);
+        port.abandoned(connection, ending);
       }
     } else if (!connection.wasDialled() && !isProbe) {
       port.turnedAway(connection, ending);

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.LogLine;
 import io.fencewire.peer.CloseReason;
@@ -11,6 +12,7 @@ import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.server.ServerPort.Ending;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,15 @@ final class ConnectionLog {
       CloseReason.TIE_BREAK,
       CloseReason.LOOKED);
 
+  /** An outdated peer redials until it is upgraded. It is named this rarely, so that the others get their lines too. */
+  static final long OUTDATED_INTERVAL_NANOS = 600_000_000_000L;
+
+  private static final int OUTDATED_PEERS_MAX = 4_096;
+
   private final LogRateLimiter limit = new LogRateLimiter();
+  // Apart, so that unauthenticated peers can't use up these warnings.
+  private final LogRateLimiter outdatedLimit = new LogRateLimiter();
+  private final Map<PeerId, Long> outdatedLoggedAt = new BoundedMap<>(OUTDATED_PEERS_MAX);
 
   /** It has come LIVE. */
   void connected(ServerConnection connection) {
@@ -90,6 +100,25 @@ final class ConnectionLog {
           .addKeyValue("peer", proven.peer())
           .addKeyValue("session", session(proven.session()));
       refused(line, proven.peer(), ending, omitted);
+    }
+  }
+
+  /** An authenticated peer was refused, because its extensions are too old. */
+  void outdatedPeer(ServerConnection connection, Ending ending, long now) {
+    PeerId peer = connection.handshake().proven().peer();
+    Long loggedAt = outdatedLoggedAt.get(peer);
+    long omitted = loggedAt != null && now - loggedAt < OUTDATED_INTERVAL_NANOS
+        ? -1
+        : outdatedLimit.take(ending.reason(), now);
+    if (omitted >= 0) {
+      outdatedLoggedAt.put(peer, now);
+      String member = connection.membership().name();
+      refused(
+          told(LogLine.at(LOG, Level.WARN), "refused", connection).addKeyValue("peer", peer),
+          (member.isEmpty() ? "node " : "member '" + member + "', node ") + peer + " at "
+              + connection.remote(),
+          ending,
+          omitted);
     }
   }
 

@@ -207,15 +207,19 @@ final class HandshakeDriver {
     return refusal == null;
   }
 
-  /** Closes the connection if its peer is not admitted, or is not the one that we dialled. */
+  /** Closes the connection if its peer is not admitted, is too old, or is not the one that we dialled. */
   private boolean closeIfUnwanted(ServerConnection connection, long now) {
     PeerId peer = connection.handshake().proven().peer();
     CloseReason refusal = admission.atName(peer, now);
+    String outdated = connection.handshake().outdatedExtensions();
     if (admission.isAnother(peer, connection)) {
       String why = "dialled a different peer than " + peer;
       closer.close(connection, CloseReason.NOT_ADMITTED, why, now);
     } else if (refusal != null) {
       closer.close(connection, refusal, "not admitted", now);
+    } else if (outdated != null) {
+      members.identify(connection);
+      closer.close(connection, CloseReason.OUTDATED_VERSION, outdated, now);
     } else {
       return !connection.membership().owesPolicy() && closeIfNoMember(connection, now);
     }

@@ -197,6 +197,15 @@ final class MemberGate {
         : CloseReason.NOT_ADMITTED;
   }
 
+  /** Looks an authenticated peer up in the policy, so that the log can name it. */
+  void identify(ServerConnection connection) {
+    if (state != null) {
+      PeerMembership peer = connection.membership();
+      peer.status =
+          state.forHandshake().member(connection.handshake().proven().peer(), peer.issuer);
+    }
+  }
+
   /** Why an authenticated peer may not be connected; null if it may. */
   @Nullable
   String refusal(ServerConnection connection) {

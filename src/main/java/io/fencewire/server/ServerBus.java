@@ -6,6 +6,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.StreamBridge;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DeviceMessage;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.LinkStatus;
@@ -17,6 +18,8 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.bus.message.SiblingMessage;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
@@ -323,8 +326,19 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void abandoned(AuthenticatedPeer proven, Ending ending) {
-    log.refused(proven, ending, reading());
+  public void abandoned(ServerConnection connection, Ending ending) {
+    AuthenticatedPeer proven = connection.handshake().proven();
+    if (ending.reason() == CloseReason.OUTDATED_VERSION && ending.origin() == CloseOrigin.SERVER) {
+      log.outdatedPeer(connection, ending, reading());
+      bus.publish(
+          bus.addresses().deviceList(),
+          new DeviceMessage.OutdatedPeer(
+              proven.peer(),
+              connection.membership().issuer(),
+              connection.remote().relay()));
+    } else {
+      log.refused(proven, ending, reading());
+    }
     bus.announce(
         new PeerEvent.Abandoned(proven.session(), proven.peer(), ending.reason(), ending.origin()));
   }

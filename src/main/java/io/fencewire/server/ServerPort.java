@@ -10,7 +10,6 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Request;
@@ -50,7 +49,7 @@ interface ServerPort {
   void ended(ServerConnection connection, boolean announced, Ending ending);
 
   /** Tells that a proven peer was turned away before it had a token. */
-  void abandoned(AuthenticatedPeer proven, Ending ending);
+  void abandoned(ServerConnection connection, Ending ending);
 
   /** Notes that a socket was refused as soon as it was accepted. */
   default void refused(ListenAddress remote, Ending ending) {}

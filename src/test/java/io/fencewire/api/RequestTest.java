@@ -27,6 +27,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
@@ -259,7 +260,7 @@ class RequestTest {
         peer,
         address,
         Direction.INBOUND,
-        new PeerTraits(NodeType.CLIENT, 17, 2),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         1);
     var holding = new Holding(facts, ConnectionState.LIVE, Lease.NONE, false);
     MessageConsumer<BusRecord> consumer = bus.listen(

@@ -22,6 +22,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NoncePing;
 import io.vertx.core.Context;
@@ -217,7 +218,7 @@ class ServerClientTest {
         PeerId.parse("5a".repeat(32)),
         address,
         Direction.OUTBOUND,
-        new PeerTraits(NodeType.CLIENT, 17, 2),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         1);
     NodeBus.answer(connect, ConnectAnswer.live(connection, 1));
     assertThat(await(() -> dial).token()).isEqualTo(TOKEN);

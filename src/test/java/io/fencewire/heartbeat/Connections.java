@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 
 /** Connections to try heartbeats with. */
 final class Connections {
@@ -18,7 +19,7 @@ final class Connections {
 
   /** A connection to a peer whose pongs carry nonces. */
   static PeerConnection connection(long sequence) {
-    return connection(new ConnectionToken(SERVER, sequence), 1);
+    return connection(new ConnectionToken(SERVER, sequence), HandshakeSettings.EXTENSION_VERSION);
   }
 
   /** A connection to a peer that only knows Ping and Pong. */

@@ -15,6 +15,7 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -169,7 +170,7 @@ final class Eclipse {
         id(address),
         address,
         direction,
-        new PeerTraits(NodeType.CLIENT, 17, 2),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         sequence);
     return new Holding(connection, ConnectionState.LIVE, Lease.NONE, false);
   }

@@ -17,6 +17,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ final class Stage {
         id(number),
         address,
         direction,
-        new PeerTraits(NodeType.CLIENT, 17, 2),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         sequence);
   }
 

@@ -10,6 +10,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -154,7 +155,7 @@ class SiblingConnectionsTest {
         peer(number),
         new ListenAddress("127.0.0.1", 1 + number % 60_000),
         Direction.OUTBOUND,
-        new PeerTraits(NodeType.CLIENT, 17, 1),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         sequence);
   }
 

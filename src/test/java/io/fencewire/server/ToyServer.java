@@ -11,7 +11,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
@@ -222,7 +221,7 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void abandoned(AuthenticatedPeer proven, Ending ending) {
+  public void abandoned(ServerConnection connection, Ending ending) {
     said.add("turned away " + ending.reason());
     endings.add(ending);
   }

@@ -1,8 +1,10 @@
 package io.fencewire.bus.message;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Issuer;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What the parts of a node ask each other for the device list. */
 public sealed interface DeviceMessage extends BusRecord {
@@ -21,6 +23,15 @@ public sealed interface DeviceMessage extends BusRecord {
       Map<PeerId, List<PeerId>> devicesOfGateways,
       Map<PeerId, List<PeerId>> hubsOfGateways)
       implements DeviceMessage {}
+
+  /**
+   * Tells the device lists that a server has refused an authenticated peer as too old.
+   *
+   * @param issuer the invitation key in its certificate; null if it has none
+   * @param relay null for a direct connection
+   */
+  record OutdatedPeer(
+      PeerId peer, @Nullable Issuer issuer, @Nullable PeerId relay) implements DeviceMessage {}
 
   /** Asks the device list. Answered with {@link FormerPeers}. */
   record AskFormerPeers() implements DeviceMessage {}

@@ -173,6 +173,11 @@ final class ChallengeHandshake implements Handshake {
   }
 
   @Override
+  public @Nullable String outdatedExtensions() {
+    return response == null ? null : settings.outdatedExtensions(response);
+  }
+
+  @Override
   public boolean isModest() {
     return response != null && settings.isModest(response);
   }

@@ -118,4 +118,9 @@ public interface Handshake {
       this(proof, null);
     }
   }
+
+  /** Why the peer's extensions are too old, and what helps; null if they are not, or if it has none. */
+  default @Nullable String outdatedExtensions() {
+    return null;
+  }
 }

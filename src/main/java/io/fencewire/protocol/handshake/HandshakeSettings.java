@@ -28,7 +28,10 @@ public record HandshakeSettings(
   public static final long VERSION = 17;
 
   /** The version of the extensions that we speak. The lower one of both ends is in force. */
-  public static final int EXTENSION_VERSION = 7;
+  public static final int EXTENSION_VERSION = 8;
+
+  /** The oldest version that a peer with extensions may have. */
+  public static final int EXTENSION_VERSION_OLDEST = 7;
 
   /** The first version in which an edge node relies on its hubs. */
   public static final int HUB_EXTENSIONS = 5;
@@ -120,6 +123,17 @@ public record HandshakeSettings(
         protocol.extensionVersionOf(theirs.genesis()),
         protocol.extensionVersionOf(profile.genesis()));
     return common < EXTENSION_VERSION_MIN ? 0 : common;
+  }
+
+  /** Why a peer's extensions are too old, and what helps; null if they are not, or if it has none. */
+  @Nullable
+  String outdatedExtensions(ChallengeResponse theirs) {
+    int version = profile.protocol().extensionVersionOf(theirs.genesis());
+    if (extensionsWith(theirs) == 0 || version >= EXTENSION_VERSION_OLDEST) {
+      return null;
+    }
+    return "the peer runs " + (version == 6 ? "0.5.0" : "a release before 0.5.0")
+        + " (extension version " + version + "); upgrade it to 0.6.0 or later";
   }
 
   /** Whether a peer may have this message version. */

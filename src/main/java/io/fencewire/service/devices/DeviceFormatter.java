@@ -168,9 +168,12 @@ final class DeviceFormatter {
             : "it closed its connection to " + hubOf(last) + ", because "
                 + route.reason().meaning();
       case BY_HUB ->
-        route.reason() == CloseReason.SILENT
-            ? "it stopped answering " + hubOf(last)
-            : hubOf(last) + " closed its connection, because " + route.reason().meaning();
+        last.isOutdated()
+            ? hubOf(last) + " refused it, because it runs 0.5.0 or an earlier release"
+            : route.reason() == CloseReason.SILENT
+                ? "it stopped answering " + hubOf(last)
+                : hubOf(last) + " closed its connection, because "
+                    + route.reason().meaning();
       case BROKEN -> "its connection to " + hubOf(last) + " broke without a goodbye";
       case UNRECORDED ->
         "that is the time of its last message, and " + hubOf(last) + " kept no list then";
@@ -216,6 +219,7 @@ final class DeviceFormatter {
         "It was last seen " + ago(one.seenAt()) + ", but no hub has a route to it.";
       case OVERDUE ->
         "It was last seen " + ago(one.seenAt()) + ", and has missed its daily report.";
+      case OUTDATED -> "It was last seen " + ago(one.routeUntil()) + ": " + ending(route) + ".";
       case JUST_LEFT, UNCONFIRMED, ROUTE_ENDED, TEMPORARY, SUSPENDED, NEVER_SEEN ->
         "It left " + ago(one.routeUntil()) + ": " + ending(route) + ".";
     };
@@ -245,6 +249,8 @@ final class DeviceFormatter {
       case NO_ROUTE_KNOWN ->
         "If it is behind a gateway, the gateway's role must read all topics on which the device may publish.";
       case OVERDUE -> "Check that it runs, and that its gateway relays for it.";
+      case OUTDATED ->
+        "Upgrade it to 0.6.0 or later. Until then it gets nothing through the network, and its outbox fills.";
       case TEMPORARY ->
         "It is not known to keep its identity, so it may have been a command, or a node of 0.5.0.";
       case NEVER_SEEN ->

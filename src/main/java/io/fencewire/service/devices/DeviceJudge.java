@@ -41,6 +41,9 @@ final class DeviceJudge {
   /** A device that changes its hub or its gateway needs this long until all hubs know. */
   static final long CHANGE_MILLIS = 10_000;
 
+  /** A refused node that still runs dials again within this time. */
+  private static final long REDIAL_MILLIS = 900_000;
+
   /** The row of a node that has left for good stays this long. */
   private static final long TEMPORARY_MILLIS = 24 * 3_600_000L;
 
@@ -268,6 +271,7 @@ final class DeviceJudge {
     DeviceObservation route = isLive(connection)
         ? connection
         : isLive(claim) || !isLive(circuit) ? later(connection, claim) : circuit;
+    DeviceObservation dialled = later(connection, circuit);
     MemberStatus member = policy.member(device, issuer);
     Cause cause;
     if (isLive(connection) || isLive(circuit)) {
@@ -277,13 +281,20 @@ final class DeviceJudge {
       cause = isOverdue && report != null ? Cause.OVERDUE : Cause.CLAIMED;
     } else if (member.state() == MemberState.SUSPENDED) {
       cause = Cause.SUSPENDED;
+    } else if (dialled != null
+        && dialled.isOutdated()
+        && until(report) <= until(dialled)
+        && until(claim) <= until(dialled)) {
+      cause = Cause.OUTDATED;
+      route = dialled;
     } else {
       cause = withoutRoute(route, Math.max(until(message), until(report)), seenAt);
     }
     boolean isTemporary = !isLasting
         && cause != Cause.CONNECTED
         && cause != Cause.CLAIMED
-        && cause != Cause.JUST_LEFT;
+        && cause != Cause.JUST_LEFT
+        && (cause != Cause.OUTDATED || until(route) < now - REDIAL_MILLIS);
     return new DeviceVerdict(
         device,
         issuer,

@@ -6,9 +6,11 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.DeviceMessage.GatewayRoutes;
+import io.fencewire.bus.message.DeviceMessage.OutdatedPeer;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.monitor.PartClient;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
@@ -16,6 +18,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.service.devices.DeviceObservation.Ending;
@@ -303,6 +306,20 @@ final class DeviceListService implements PeerRecorder.Listener {
     if (!peer.isOwner()) {
       routes.ended(link(peer), event.reason(), event.origin(), now());
       sync.ended(peer.connection().peer());
+    }
+  }
+
+  /** A stranger and a command of the owner get no row. */
+  void refused(OutdatedPeer refused) {
+    PolicyState state = bus.policy();
+    PeerId peer = refused.peer();
+    MemberStatus member = policy().member(peer, refused.issuer());
+    if (state == null || (member.isActive() && !member.equals(Policy.OWNER))) {
+      routes.refusedAsOutdated(
+          peer,
+          refused.issuer(),
+          Route.open(refused.relay(), state != null && state.isReplica(peer), sync.isHub(peer)),
+          now());
     }
   }
 

@@ -90,6 +90,13 @@ record DeviceObservation(
     return detail instanceof Route route && route.ending == Ending.OPEN;
   }
 
+  /** Whether a hub has refused the device as too old. */
+  boolean isOutdated() {
+    return detail instanceof Route route
+        && route.ending == Ending.BY_HUB
+        && route.reason == CloseReason.OUTDATED_VERSION;
+  }
+
   Route route() {
     return (Route) detail;
   }

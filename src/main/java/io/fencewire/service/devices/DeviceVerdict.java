@@ -47,6 +47,8 @@ record DeviceVerdict(
     NO_ROUTE_KNOWN(DeviceState.UNKNOWN),
     /** Its route has ended, and it has no other. */
     ROUTE_ENDED(DeviceState.SILENT),
+    /** A hub has refused it, because its release is too old. */
+    OUTDATED(DeviceState.SILENT),
     /** It has missed its daily report. */
     OVERDUE(DeviceState.SILENT),
     /** It has gone, and is not known to keep its identity. */

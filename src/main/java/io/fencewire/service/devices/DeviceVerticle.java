@@ -7,6 +7,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DeviceMessage.AskFormerPeers;
 import io.fencewire.bus.message.DeviceMessage.FormerPeers;
+import io.fencewire.bus.message.DeviceMessage.OutdatedPeer;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.RoleQuestion;
@@ -96,7 +97,13 @@ public final class DeviceVerticle extends VerticleBase {
                   DeviceCodec.TOPIC, request -> server.answer(request.from(), "", request.body())),
           bus.listen(bus.addresses().deviceList(bus.jvm()), message -> answerPart(server, message))
               .completion(),
-          bus.listen(bus.addresses().deviceList(), message -> answerPart(server, message))
+          bus.listen(bus.addresses().deviceList(), message -> {
+                if (message.body() instanceof OutdatedPeer refused) {
+                  service.refused(refused);
+                } else {
+                  answerPart(server, message);
+                }
+              })
               .completion());
     });
   }

@@ -28,6 +28,9 @@ final class RouteObserver {
   /** A hub whose timer is later than this has been paused. */
   private static final long PAUSE_MILLIS = 5_000;
 
+  /** A refused device redials every few seconds. Its row changes only this often. */
+  private static final long REFUSAL_MILLIS = 60_000;
+
   private final DeviceRegistry registry;
   private final long silenceMillis;
   // The devices to which this hub has an open route of each kind.
@@ -124,6 +127,17 @@ final class RouteObserver {
         link.issuer,
         known == null ? at : Math.max(at, known.at()),
         link.route().ended(ending, reason));
+  }
+
+  /** The hub has refused a device as too old, in the handshake of this route. */
+  void refusedAsOutdated(PeerId device, @Nullable Issuer issuer, Route route, long now) {
+    Kind kind = route.via() == null ? Kind.CONNECTION : Kind.CIRCUIT;
+    DeviceObservation known = registry.own(device, kind);
+    if (known == null || !known.isOutdated() || now - known.at() >= REFUSAL_MILLIS) {
+      open(kind).remove(device);
+      registry.observe(
+          device, kind, issuer, now, route.ended(Ending.BY_HUB, CloseReason.OUTDATED_VERSION));
+    }
   }
 
   private void begin(PeerId device, Kind kind, @Nullable Issuer issuer, Route route, long now) {

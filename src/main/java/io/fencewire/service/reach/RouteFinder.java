@@ -164,6 +164,8 @@ final class RouteFinder {
     private List<ListenAddress> onLan = List.of();
     private List<PeerId> asked = List.of();
     private boolean wasRefused;
+    // Why a handshake has found one end too old; empty if none has.
+    private String outdated = "";
     // A limit, a timeout or a closed connection has kept a question from its answer.
     private boolean isInconclusive;
     private boolean isInternal;
@@ -329,6 +331,9 @@ final class RouteFinder {
           context
               .owner()
               .setTimer(TIE_BREAK_MILLIS, late -> dispatch(same -> same.routeFailed(route, now())));
+        } else if (refusal == CloseReason.OUTDATED_VERSION) { // the route works
+          outdated = "; " + answer.result().detail();
+          one.routeFailed(route, now());
         } else {
           countFailure(route);
           one.routeFailed(route, now());
@@ -362,7 +367,7 @@ final class RouteFinder {
         reachedForSync.remove(peer);
       }
       // A route may have succeeded meanwhile.
-      end.tryComplete(new Reached(connected, why + hint, isAtLimit));
+      end.tryComplete(new Reached(connected, why + hint + (connected ? "" : outdated), isAtLimit));
     }
   }
 

@@ -14,6 +14,7 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import java.util.stream.IntStream;
 
 /** What four nodes tell an auditor, at times that the test moves by hand. */
@@ -39,7 +40,7 @@ final class Story {
         identity(peer),
         new ListenAddress("127.0.0.1", 4130 + peer),
         direction,
-        new PeerTraits(NodeType.CLIENT, 17, 1),
+        new PeerTraits(NodeType.CLIENT, 17, HandshakeSettings.EXTENSION_VERSION),
         session);
   }
 

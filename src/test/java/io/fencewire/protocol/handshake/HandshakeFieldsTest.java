@@ -35,7 +35,7 @@ class HandshakeFieldsTest {
         assertRefused(pair, dialer, CloseReason.OUTDATED_VERSION);
       } else {
         assertThat(side(pair, dialer).proven().traits())
-            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 7));
+            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 8));
       }
     }
   }
@@ -101,7 +101,7 @@ class HandshakeFieldsTest {
     for (int bit = 0; bit < Short.SIZE; bit++) {
       int index = 32 * Byte.SIZE + bit;
       HandshakePair pair = withGenesis(dialer, bytes -> flipped(bytes, index));
-      int expected = bit < 3 ? 7 - (1 << bit) : 7; // every other bit raises it
+      int expected = bit == 3 ? 0 : 8; // every other bit raises it
       assertThat(side(pair, dialer).proven().traits().extensions()).isEqualTo(expected);
     }
   }

@@ -13,10 +13,10 @@ class HandshakeSettingsTest {
 
   @Test
   void theGenesisFieldIsTheNetworkAndTheExtensionVersion() {
-    assertThat(terms.profile().genesis()).hasToString(FENCEWIRE + "0700" + "00".repeat(246));
+    assertThat(terms.profile().genesis()).hasToString(FENCEWIRE + "0800" + "00".repeat(246));
     assertThat(terms.profile().restrictionsId()).hasToString("00".repeat(32));
     assertThat(ProtocolFamily.PRIVATE.extensionVersionOf(terms.profile().genesis()))
-        .isEqualTo(7);
+        .isEqualTo(8);
   }
 
   @Test

@@ -60,10 +60,10 @@ class HandshakeTest {
     AuthenticatedPeer alice = honest.responder.proven();
     assertThat(bob.peer()).isEqualTo(BOB.identity().peerId());
     assertThat(bob.listenPort()).isEqualTo(4131);
-    assertThat(bob.traits()).isEqualTo(new PeerTraits(NodeType.CLIENT, 17, 7));
+    assertThat(bob.traits()).isEqualTo(new PeerTraits(NodeType.CLIENT, 17, 8));
     assertThat(alice.peer()).isEqualTo(ALICE.identity().peerId());
     assertThat(alice.listenPort()).isEqualTo(4130);
-    assertThat(alice.traits()).isEqualTo(new PeerTraits(NodeType.CLIENT, 17, 7));
+    assertThat(alice.traits()).isEqualTo(new PeerTraits(NodeType.CLIENT, 17, 8));
   }
 
   @Test
@@ -130,7 +130,7 @@ class HandshakeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true,true,7", "true,false,0", "false,true,0", "false,false,0"})
+  @CsvSource({"true,true,8", "true,false,0", "false,true,0", "false,false,0"})
   void extensionsAreInForceIfBothEndsHaveThem(boolean dialer, boolean dialed, int inForce) {
     HandshakePair pair = new HandshakePair(
             dialer ? ALICE : withoutExtensions(ALICE), dialed ? BOB : withoutExtensions(BOB), 7)
