@@ -87,7 +87,7 @@ final class BusRecordFilter {
     long now = System.nanoTime();
     long quiet = quietUntil.get();
     if (now - quiet >= 0 && quietUntil.compareAndSet(quiet, now + LOG_NANOS)) {
-      // Operators search for "refused at" during a rolling upgrade; see docs/how-to/cluster.md.
+      // Operators search for "refused at" during a rolling upgrade: docs/reference/cluster.md.
       LOG.warn(
           "Bus message refused at {}: {} ({} refused so far)",
           InvisibleCharacters.line(address),

@@ -190,7 +190,8 @@ class KeyAliasesTest {
 
   @Test
   void everyAliasIsTestedAndListedOnce() throws Exception {
-    String page = Files.readString(Path.of("docs/internals/old-names.md"));
+    String page =
+        Files.readString(Path.of("CHANGELOG.md")).split("#### Renames|### What you gain", 3)[1];
 
     assertThat(OptionKeys.all()).filteredOn(KeyAliases::isRenamed).hasSameSizeAs(rows());
     rows()
