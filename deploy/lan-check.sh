@@ -72,7 +72,7 @@ done
 count() {
   local i peers enough=0
   for i in "$@"; do
-    peers=$(ip netns exec "${machine[i]}" java "${small[@]}" -jar "$jar" peers \
+    peers=$(ip netns exec "${machine[i]}" java "${small[@]}" -jar "$jar" peer list \
       --admin "127.0.0.1:418$i" --token-file "n$i.token" | grep -ci live || true)
     printf ' %s' "$peers"
     ((peers >= 3)) || enough=1

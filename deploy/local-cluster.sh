@@ -98,7 +98,6 @@ fi
 [[ -f $jar ]] || usage "--jar = $jar is wrong: there is no such file; mvn -DskipTests package makes it"
 
 mkdir -p "$dir"
-unset FENCEWIRE_ROLES FENCEWIRE_PEERS_BOOK # old names of what start sets; they would conflict
 export FENCEWIRE_NODE=${FENCEWIRE_NODE:-alpha} FENCEWIRE_KEY=${FENCEWIRE_KEY:-$dir/node.key}
 [[ -f $FENCEWIRE_KEY ]] || java -jar "$jar" keygen --out "$FENCEWIRE_KEY" >/dev/null
 

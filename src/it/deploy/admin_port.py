@@ -74,7 +74,7 @@ def nginx():
         with connect("wss://localhost:8443/bus/text", ssl=tls, origin=PROXY, additional_headers=AUTHORIZATION, proxy=None) as bus:
             bus.send(json.dumps({"type": "send", "address": "fencewire.hub.json", "replyAddress": "r", "body": {"do": "peers"}}))
             assert json.loads(bus.recv(20))["body"]["peers"] == []
-        assert "a/b" in run(*FENCEWIRE, "topics", "--admin", PROXY, "--ca-file", pem, "--token-file", "admin.token")
+        assert "a/b" in run(*FENCEWIRE, "topic", "list", "--admin", PROXY, "--ca-file", pem, "--token-file", "admin.token")
         through = "--admin", PROXY, "--ca-file", pem, "--token-file", "admin.token"
         large = write("large.txt", "0123456789" * 300_000)
         run(*FENCEWIRE, "file", "get", "firmware", run(*FENCEWIRE, "file", "put", "firmware", large, *through).strip(), "copy.txt", *through)

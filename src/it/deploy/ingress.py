@@ -38,7 +38,7 @@ def ingress():
         return lambda: text in (WORK / "ingress-reader.log").read_text()
 
     def connections():
-        return [peer for peer in json.loads(on_hub("peers", "--json"))["peers"] if "anna" in json.dumps(peer)]
+        return [peer for peer in json.loads(on_hub("peer", "list", "--json"))["peers"] if "anna" in json.dumps(peer)]
 
     first = command("network", "create", "hives", "--format", "2", "--bootstrap", URL)
     conf = json.loads((DEPLOY / "hub/hub.json").read_text())
@@ -54,7 +54,7 @@ def ingress():
 
     with server("ingress-hub", hub, is_up, env=client | variables):
         with nginx_server("ingress-nginx", site) as proxy:
-            invitation = command("member", "invite", "anna", "--folder", "hives")
+            invitation = command("member", "invite", "anna", "--owner", "hives")
             on_hub("publish", "orders", "before")
             with (server("ingress-member", member, is_up, env=client | {"FENCEWIRE_NETWORK_INVITATION": invitation}),
                   server("ingress-reader", reader, lambda log: "before" in log)):
@@ -68,6 +68,6 @@ def ingress():
                 on_hub("publish", "orders", "meanwhile")
                 with nginx_server("ingress-nginx-again", site):
                     until("the reader is back", has_read("meanwhile"))
-                    command("member", "remove", "anna", "--folder", "hives")
+                    command("member", "remove", "anna", "--owner", "hives")
                     until("the removed member is gone", lambda: not connections())
     assert "share one limit" not in (WORK / "ingress-hub.log").read_text()

@@ -28,7 +28,7 @@ public class BridgedEventBusTest extends EventBusTestBase {
           .registerCodec(codec)
           .codecSelector(body -> body instanceof ImmutableObject ? codec.name() : null);
       Node node = Fencewire.start(
-              all[i], new FencewireOptions().set("peers.dialled", 0).set("gossip.linger", "0s"))
+              all[i], new FencewireOptions().set("peers.outbound", 0).set("gossip.linger", "0s"))
           .await();
       EventBusBridge.start(
               node.network(),

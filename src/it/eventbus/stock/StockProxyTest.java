@@ -53,7 +53,7 @@ class StockProxyTest {
     FencewireOptions options = new FencewireOptions()
         .setBootstrap(hub.address())
         .set("peers.inbound", 0)
-        .set("peers.dialled", 1);
+        .set("peers.outbound", 1);
     Node node = Fencewire.start(vertx, options).await();
     node.network().connect(hub.address()).await();
     return node;

@@ -62,24 +62,27 @@ final class Ours {
    */
   static JsonObject dialling(String trusted) {
     JsonObject peers = new JsonObject()
-        .put("dialled", 0)
+        .put("outbound", 0)
         .put("trustedOnly", true)
         .put("trusted", new JsonArray().add(trusted));
     return options("client")
-        .put("refresh", new JsonObject().put("interval", "5s"))
-        .put("peers", peers.put("book", ""));
+        .put("peers", peers.put("rotationInterval", "5s").put("addressBook", ""));
   }
 
   /** The options of one that dials nobody, and does not rotate. */
   static JsonObject waiting(String nodeType) {
     return options(nodeType)
-        .put("refresh", new JsonObject().put("interval", "24h"))
-        .put("peers", new JsonObject().put("book", "").put("dialled", 0));
+        .put(
+            "peers",
+            new JsonObject()
+                .put("rotationInterval", "24h")
+                .put("addressBook", "")
+                .put("outbound", 0));
   }
 
   private static JsonObject options(String nodeType) {
     return new JsonObject()
-        .put("network", new JsonObject().put("profile", "aleo-testnet").put("nodeType", nodeType));
+        .put("network", new JsonObject().put("protocol", "aleo-testnet").put("nodeType", nodeType));
   }
 
   Ours(Vertx vertx, String name, JsonObject chosen) throws Exception {

@@ -100,7 +100,7 @@ class AdminProcessTest {
         .put("node", node)
         .put("key", folder.resolve(node + ".key").toString())
         .put("listen", new JsonObject().put("port", 0))
-        .put("peers", new JsonObject().put("book", ""))
+        .put("peers", new JsonObject().put("addressBook", ""))
         .put("admin", new JsonObject().put("enabled", admin).put("port", port));
   }
 }

@@ -29,7 +29,7 @@ class AleoBlocksTest {
   private static final JsonObject EAGER =
       new JsonObject("{\"heartbeat\":{\"interval\":\"50ms\",\"jitter\":0}}");
   private static final JsonObject SLOW =
-      new JsonObject("{\"heartbeat\":{\"interval\":\"1h\"},\"server\":{\"silence\":\"3h\"}}");
+      new JsonObject("{\"heartbeat\":{\"interval\":\"1h\"},\"server\":{\"idleTimeout\":\"3h\"}}");
   private static final AleoBlockLocators FIRST = SampleChain.upTo(0, TESTNET.firstBlock());
 
   private final Vertx vertx = Vertx.vertx();

@@ -26,7 +26,7 @@ final class AleoNode {
     this.name = name;
     JsonObject config = new JsonObject()
         .put("node", name)
-        .put("network", new JsonObject().put("profile", "aleo-testnet"))
+        .put("network", new JsonObject().put("protocol", "aleo-testnet"))
         .put("listen", new JsonObject().put("port", 0))
         .mergeIn(IdleNode.wishes());
     NodeOptions options = NodeOptions.fromJson(config.mergeIn(more, true));

@@ -204,8 +204,12 @@ class AleoNodesTest {
     JsonArray bootstrap = new JsonArray().add(addresses().get(0).toString());
     return new JsonObject()
         .put("heartbeat", new JsonObject().put("interval", "50ms"))
-        .put("refresh", new JsonObject().put("interval", "200ms"))
-        .put("peers", new JsonObject().put("dialled", 2).put("bootstrap", bootstrap));
+        .put(
+            "peers",
+            new JsonObject()
+                .put("rotationInterval", "200ms")
+                .put("outbound", 2)
+                .put("bootstrap", bootstrap));
   }
 
   private static void subscribe(AleoNode node, LinkedBlockingQueue<Bytes> delivered) {

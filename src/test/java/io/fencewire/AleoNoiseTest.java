@@ -66,7 +66,9 @@ class AleoNoiseTest {
         vertx,
         "gamma",
         new JsonObject()
-            .put("peers", new JsonObject().put("admit", "listed").put("listed", list.toString())));
+            .put(
+                "peers",
+                new JsonObject().put("admit", "listed").put("allowlist", list.toString())));
     assertThatThrownBy(() -> dial(alpha, gamma)).hasMessageContaining("SOCKET_CLOSED");
   }
 

@@ -102,7 +102,7 @@ public final class BadStarts {
             "host = 0.0.0.0 is wrong: off loopback its options need ssl = true,",
             "-cluster-host=0.0.0.0"),
         new Start(
-            List.of("-conf", "{\"roles\":[\"server\"]}"),
+            List.of("-conf", "{\"components\":[\"server\"]}"),
             Map.of(),
             Map.of(),
             "components = [server] is wrong: without -cluster no other JVM can run"));

@@ -59,7 +59,7 @@ class BlockingHandlerTest {
   BlockingHandlerTest(@TempDir Path folder) {
     options = patient()
         .setName("shop")
-        .set("gossip.folder", folder.toString())
+        .set("storage.directory", folder.toString())
         .set("server.loops", 2)
         .set("work.drain", "100ms");
   }

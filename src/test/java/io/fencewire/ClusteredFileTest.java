@@ -386,7 +386,7 @@ class ClusteredFileTest {
 
     assertThat(lost).hasSize(4);
     assertThat(Arrays.mismatch(sink.bytes(), content)).isEqualTo(-1);
-    assertThat(new JsonFileClient(a, NODE).ok("read", "topic", TOPIC).getJsonArray("messages"))
+    assertThat(new JsonFileClient(a, NODE).ok("replay", "topic", TOPIC).getJsonArray("messages"))
         .hasSize(1);
   }
 

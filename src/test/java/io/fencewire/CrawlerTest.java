@@ -150,7 +150,7 @@ class CrawlerTest implements CrawlListener {
   }
 
   private CrawlerNode crawler(ListenAddress start) {
-    JsonObject network = new JsonObject().put("profile", "aleo-testnet");
+    JsonObject network = new JsonObject().put("protocol", "aleo-testnet");
     return new CrawlerNode(
         NodeOptions.fromJson(CrawlerNode.configuration(network, null)),
         RawAleoPeer.account(),

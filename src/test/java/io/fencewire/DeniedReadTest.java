@@ -99,8 +99,8 @@ class DeniedReadTest {
     }
     for (JsonObject command : List.of(
         JsonObject.of("do", "subscribe"),
-        JsonObject.of("do", "read"),
-        JsonObject.of("do", "continue", "as", "a"),
+        JsonObject.of("do", "replay"),
+        JsonObject.of("do", "startReader", "as", "a"),
         JsonObject.of("do", "latest", "key", "sku"))) {
       assertThat(json(command).getMap())
           .containsEntry("error", DENIAL)
@@ -196,7 +196,7 @@ class DeniedReadTest {
     assertThatThrownBy(() -> prices.get("milk"))
         .hasMessageContaining("is suspended, and may not read");
     shops.until(() -> errors.toString().contains("is suspended"), "the replay is told");
-    assertThat(json(JsonObject.of("do", "read")).getString("error")).contains("is suspended");
+    assertThat(json(JsonObject.of("do", "replay")).getString("error")).contains("is suspended");
 
     publish(shops.hub, "prices", "milk=1");
     await(shops.owner.resume("anna"));

@@ -63,13 +63,17 @@ class ForeignApplicationTest {
         .put("node", node)
         .put("key", folder.resolve(node + ".key").toString())
         .put("listen", new JsonObject().put("host", "127.0.0.1").put("port", 0))
-        .put("refresh", new JsonObject().put("interval", "2s"))
-        .put("peers", new JsonObject().put("dialled", 0).put("book", ""));
+        .put(
+            "peers",
+            new JsonObject()
+                .put("rotationInterval", "2s")
+                .put("outbound", 0)
+                .put("addressBook", ""));
   }
 
   private JsonObject beta(String alpha) {
     JsonObject conf = conf("beta");
-    conf.getJsonObject("peers").put("dialled", 1).put("trusted", new JsonArray().add(alpha));
+    conf.getJsonObject("peers").put("outbound", 1).put("trusted", new JsonArray().add(alpha));
     return conf;
   }
 

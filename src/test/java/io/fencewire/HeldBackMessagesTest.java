@@ -144,7 +144,7 @@ class HeldBackMessagesTest {
       await(net.owner.suspend("office"));
       await(net.hub.close());
       net.hub = net.start(
-          net.hubOptions().set("gossip.folder", folder.resolve("empty").toString()));
+          net.hubOptions().set("storage.directory", folder.resolve("empty").toString()));
       await(net.owner.prune(0));
       assertThat(net.policy(net.hub).current().manifests())
           .as("the office is silent")
@@ -219,7 +219,7 @@ class HeldBackMessagesTest {
   void theListCountsWhatRetentionHasEvicted() {
     try (PrivateNetworkFixture net = new PrivateNetworkFixture(folder, 2)) {
       await(net.hub.close());
-      net.hub = net.start(net.hubOptions().set("gossip.keep", 1 << 20));
+      net.hub = net.start(net.hubOptions().set("storage.maxBytes", 1 << 20));
       pay(net, net.join(net.options("meter"), "member"), "2.50");
       await(net.owner.with(new OwnerOptions().setPurge(true)).remove("meter"));
       assertThat(warningsOfList(net)).isEmpty();

@@ -40,7 +40,7 @@ public final class HiddenNodes implements AutoCloseable {
             .setName(name)
             .setBootstrap(hub.address())
             .set("peers.inbound", 0)
-            .set("peers.dialled", 1)));
+            .set("peers.outbound", 1)));
     await(node.network().connect(hub.address()));
     await(node.network()
         .handle("sum", request -> Future.succeededFuture(Buffer.buffer(name + ": 42"))));

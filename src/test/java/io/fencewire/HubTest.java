@@ -165,7 +165,7 @@ class HubTest {
         .body();
     assertThat(answer.getJsonObject("values")).hasSize(100);
 
-    await(hub.network().forget("prices"));
+    await(hub.network().purge("prices"));
     assertThat(
             await(vertx.eventBus().<JsonObject>request("fencewire." + hub.name() + ".json", latest))
                 .body()

@@ -56,8 +56,12 @@ public final class IdleNode {
   /** The same as a configuration has it, to be merged into one. */
   public static JsonObject wishes() {
     return new JsonObject()
-        .put("peers", new JsonObject().put("book", "").put("dialled", 0))
-        .put("refresh", new JsonObject().put("interval", "8760h"));
+        .put(
+            "peers",
+            new JsonObject()
+                .put("addressBook", "")
+                .put("outbound", 0)
+                .put("rotationInterval", "8760h"));
   }
 
   /** The first rotation has its time somewhere within the first interval: that is a year. */

@@ -50,7 +50,7 @@ class JsonFileTest {
 
     JsonObject reference = json.upload(content);
 
-    assertThat(json.ok("read", "topic", TOPIC).getJsonArray("messages")).hasSize(1);
+    assertThat(json.ok("replay", "topic", TOPIC).getJsonArray("messages")).hasSize(1);
     JsonFileClient viewer = new JsonFileClient(net.vertx, "viewer");
     assertThat(Arrays.mismatch(viewer.download(reference, 0), content)).isEqualTo(-1);
     assertThat(viewer.download(reference, content.length - 5))
@@ -82,7 +82,7 @@ class JsonFileTest {
     assertThat(published.getInteger("copies")).isEqualTo(1);
     assertThat(storedNames(hub)).containsExactly("menu");
     JsonObject message =
-        json.ok("read", "topic", TOPIC).getJsonArray("messages").getJsonObject(0);
+        json.ok("replay", "topic", TOPIC).getJsonArray("messages").getJsonObject(0);
     assertThat(message.getString("key")).isEqualTo("k");
     assertThat(message.getString("id")).isEqualTo(published.getString("id"));
     assertThat(message.getString("text")).contains("\"version\":2");

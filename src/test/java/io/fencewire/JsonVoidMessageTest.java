@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class JsonVoidMessageTest {
   @ParameterizedTest
-  @ValueSource(strings = {"subscribe", "continue"})
+  @ValueSource(strings = {"subscribe", "startReader"})
   void aPurgedMessageIsNotSentAgain(String command, @TempDir Path folder) {
     try (PrivateNetworkFixture shops = new PrivateNetworkFixture(folder, 2)) {
       Node anna = shops.join(shops.replica("anna"), "member");

@@ -149,7 +149,7 @@ class MemberRemovalTest {
   @Tag("slow")
   void theRootKeyUndoesAThiefWhoRemovedEverybody() throws IOException, WireException {
     Node till = net.start(net.replica("till")
-        .set("peers.dialled", 1)
+        .set("peers.outbound", 1)
         .setInvitation(await(net.owner.invite("till", "member"))));
     Latest<String> prices = table(net.hub, "prices");
     publish(till, "prices", "milk=1");

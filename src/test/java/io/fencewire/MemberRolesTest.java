@@ -204,7 +204,7 @@ class MemberRolesTest {
   @Tag("slow")
   void aSuspendedNodeIsToldAndComesBackByItself() {
     Node anna = net.start(net.options("anna")
-        .set("peers.dialled", 1)
+        .set("peers.outbound", 1)
         .setInvitation(await(net.owner.invite("anna", "till"))));
     List<MemberState> states = new CopyOnWriteArrayList<>();
     anna.network().membership().onChange(status -> states.add(status.state()));

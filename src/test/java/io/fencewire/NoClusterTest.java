@@ -37,7 +37,7 @@ class NoClusterTest {
         .put("node", "alone")
         .put("key", folder.resolve("alone.key").toString())
         .put("listen", new JsonObject().put("port", 0))
-        .put("peers", new JsonObject().put("book", ""));
+        .put("peers", new JsonObject().put("addressBook", ""));
     try (Jvm node = Jvm.start(
         List.of("-cp", classPath, "-Xlog:class+load:file=" + loaded),
         ReportingNode.class.getName(),

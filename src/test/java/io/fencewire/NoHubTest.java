@@ -34,7 +34,8 @@ class NoHubTest {
   void anEmptyAddressBookSettingIsAChoice() {
     assertThat(new FencewireOptions().set("peers.inbound", 3).isBookSet()).isFalse();
     assertThat(new FencewireOptions().set("peers.addressBook", "").isBookSet()).isTrue();
-    assertThat(new FencewireOptions(new FencewireOptions().set("peers.book", "")).isBookSet())
+    assertThat(
+            new FencewireOptions(new FencewireOptions().set("peers.addressBook", "")).isBookSet())
         .isTrue();
   }
 }

@@ -38,7 +38,7 @@ class NodeLifecycleTest {
   NodeLifecycleTest(@TempDir Path folder) {
     options = new FencewireOptions()
         .setKeyFile(folder.resolve("key").toString())
-        .set("gossip.folder", folder.resolve("messages").toString());
+        .set("storage.directory", folder.resolve("messages").toString());
   }
 
   @AfterEach

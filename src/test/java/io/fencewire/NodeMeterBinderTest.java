@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.storm.Patience;
@@ -85,7 +85,7 @@ class NodeMeterBinderTest {
         .read(
             "orders",
             "billing",
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             any -> Future.failedFuture("no")));
     await(node.network().publish("orders", Buffer.buffer("tea")));
     awaitReader("dead.letters", 1);

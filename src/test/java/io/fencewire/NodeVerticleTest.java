@@ -125,6 +125,6 @@ class NodeVerticleTest {
             .put("node", node)
             .put("key", folder.resolve(node + ".key").toString())
             .put("listen", new JsonObject().put("port", 0))
-            .put("peers", new JsonObject().put("book", "").put("bootstrap", addresses)));
+            .put("peers", new JsonObject().put("addressBook", "").put("bootstrap", addresses)));
   }
 }

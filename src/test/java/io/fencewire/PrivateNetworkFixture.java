@@ -75,13 +75,13 @@ public final class PrivateNetworkFixture implements AutoCloseable {
     return new FencewireOptions()
         .setName(name)
         .setKeyFile(folder.resolve(name + ".key").toString())
-        .set("peers.dialled", 0)
+        .set("peers.outbound", 0)
         .set("gossip.linger", "1s");
   }
 
   /** The same with a folder. */
   public FencewireOptions replica(String name) {
-    return options(name).set("gossip.folder", folder.resolve(name).toString());
+    return options(name).set("storage.directory", folder.resolve(name).toString());
   }
 
   public Node start(FencewireOptions options) {

@@ -29,7 +29,7 @@ class PrivateNetworkProcessTest {
   @Test
   void aMemberIsInvitedJoinsAndIsRemovedAndNoOutputHasAnInvitation() throws IOException {
     int port = PortAllocator.reserve();
-    String owner = "--folder=" + folder.resolve("shops");
+    String owner = "--owner=" + folder.resolve("shops");
     String first =
         invitation(run(0, "network", "create", "shops", "--bootstrap=127.0.0.1:" + port, owner));
     try (Jvm hub = node("hub", port, first)) {
@@ -44,7 +44,7 @@ class PrivateNetworkProcessTest {
         run(0, "publish", "orders.berlin", "milk", "--copies=1", atAnna, token);
         assertThat(run(1, "publish", "prices", "1", atAnna, token))
             .contains("may not publish on 'prices'");
-        assertThat(run(0, "peers", atHub, token))
+        assertThat(run(0, "peer", "list", atHub, token))
             .containsPattern("MEMBER +ROLE +PATH\n(.*\n)*.* anna +till");
         assertThat(run(0, "member", "remove", "anna", owner))
             .contains("anna is removed", "answered: first", "1 batch stays valid");
@@ -54,7 +54,7 @@ class PrivateNetworkProcessTest {
             .matches("milk(\\Rnote: the replay may be incomplete.*)?");
 
         Path flight = folder.resolve("flight.jsonl");
-        run(0, "record", flight.toString(), atAnna, token);
+        run(0, "flight", "save", flight.toString(), atAnna, token);
         output.add(Files.readString(flight));
         for (Jvm node : List.of(anna, hub)) {
           node.terminate();
@@ -80,12 +80,11 @@ class PrivateNetworkProcessTest {
         .put("key", folder.resolve(name + ".key").toString())
         .put("listen", JsonObject.of("port", port))
         .put("network", JsonObject.of("invitation", invitation))
-        .put("peers", JsonObject.of("book", ""))
+        .put("peers", JsonObject.of("addressBook", ""))
+        .put("storage", JsonObject.of("directory", folder.resolve(name).toString()))
         .put(
             "gossip",
             JsonObject.of(
-                "folder",
-                folder.resolve(name).toString(),
                 "linger",
                 "1s",
                 "retention",

@@ -97,6 +97,6 @@ class ProcessTest {
         .put("node", node)
         .put("key", folder.resolve(node + ".key").toString())
         .put("listen", new JsonObject().put("port", port))
-        .put("peers", new JsonObject().put("book", ""));
+        .put("peers", new JsonObject().put("addressBook", ""));
   }
 }

@@ -9,7 +9,6 @@ import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.api.Reading;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.peer.Failure;
 import io.fencewire.storage.file.StorageDirectory;
@@ -80,8 +79,8 @@ class StalledDiskTest {
     NodeVerticle verticle = new NodeVerticle(new FencewireOptions()
         .setName("shop")
         .setKeyFile(folder.resolve("node.key").toString())
-        .set("peers.book", folder.resolve("book.json").toString())
-        .set("gossip.folder", folder.resolve("messages").toString())
+        .set("peers.addressBook", folder.resolve("book.json").toString())
+        .set("storage.directory", folder.resolve("messages").toString())
         .set("server.handshake", "15s"));
     verticle.wrapDisk(disk -> watch(StorageDirectory.class, disk, before));
     String id = await(vertx.deployVerticle(verticle));
@@ -158,7 +157,7 @@ class StalledDiskTest {
         useEachFile(startShop(operation -> check(operation, faults)), reader);
       }
       FencewireOptions devnet = new FencewireOptions()
-          .set("network.profile", "aleo-devnet")
+          .set("network.protocol", "aleo-devnet")
           .set(
               "network.genesis",
               Files.writeString(folder.resolve("genesis"), "00").toString());
@@ -197,7 +196,7 @@ class StalledDiskTest {
     await(network.read(
         "orders",
         reader,
-        new Reading().setMaxAttempts(1),
+        new ReaderOptions().setMaxAttempts(1),
         order -> order.number() == 2 ? Future.failedFuture("sold out") : Future.succeededFuture()));
     for (int i = 0; i < 3; i++) {
       await(till.publish("orders", BODY, new PublishOptions().setReplicas(shop.identity())));
@@ -215,7 +214,7 @@ class StalledDiskTest {
     await(await(network.read("prices", "brief", price -> Future.succeededFuture()))
         .cancel());
     await(network.deleteReader("prices", "brief"));
-    await(network.forget("prices"));
+    await(network.purge("prices"));
     await(shop.close());
   }
 

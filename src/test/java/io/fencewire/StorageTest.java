@@ -58,8 +58,8 @@ class StorageTest {
 
   private static FencewireOptions in(Path path) {
     return new FencewireOptions()
-        .set("gossip.folder", path.toString())
-        .set("gossip.journal", "1MiB");
+        .set("storage.directory", path.toString())
+        .set("cache.maxBytes", "1MiB");
   }
 
   private Future<Node> start(FencewireOptions options, Predicate<String> fails) {
@@ -178,7 +178,7 @@ class StorageTest {
       Latest<String> table = withRetry("latest", () -> table(node, "orders"));
       assertThat(table.keys()).containsAll(acknowledged);
       withRetry("latest", table::close);
-      withRetry("forget", () -> node.network().forget("people"));
+      withRetry("purge", () -> node.network().purge("people"));
       step = "close";
       await(node.close().onFailure(errors::add).otherwiseEmpty());
 
@@ -285,7 +285,7 @@ class StorageTest {
     await(publish(node, "orders", "one"));
     await(publish(node, "people", "private"));
     Latest<String> table = await(table(node, "people"));
-    await(node.network().forget("people"));
+    await(node.network().purge("people"));
     assertThat(table.keys()).isEmpty();
     await(publish(node, "people", "later"));
     assertThat(replay(node, "people")).containsExactly("later");
@@ -316,7 +316,7 @@ class StorageTest {
   void aRetryDoesNotWriteAgainWhatTheLastOneHasStored() throws IOException {
     AtomicInteger segments = new AtomicInteger();
     Node node = await(start(
-        in(folder).set("gossip.keep", "1MiB"),
+        in(folder).set("storage.maxBytes", "1MiB"),
         call -> call.equals("create log") && segments.getAndDecrement() <= 0));
     for (String text : List.of("first-order", "second-order")) { // each fills a segment
       Ear.failure(publish(node, "orders", text + " ".repeat(70_000)));
@@ -392,7 +392,7 @@ class StorageTest {
     Node keeper = start(in(folder));
     await(publish(keeper, "orders", "one"));
     fillMemory(keeper);
-    Node asker = start(new FencewireOptions().set("gossip.validate", "200ms"));
+    Node asker = start(new FencewireOptions().set("gossip.validationTimeout", "200ms"));
     await(asker.network().validate("orders", one -> Promise.<Judgement>promise().future()));
     assertThat(replayError(asker, keeper)).hasMessageContaining("validator");
   }

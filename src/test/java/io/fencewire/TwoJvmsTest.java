@@ -75,12 +75,12 @@ class TwoJvmsTest {
         .put("key", folder.resolve(node + ".key").toString())
         .put("listen", new JsonObject().put("host", "127.0.0.1").put("port", port))
         .put("heartbeat", new JsonObject().put("interval", "200ms"))
-        .put("refresh", new JsonObject().put("interval", "2s"))
         .put(
             "peers",
             new JsonObject()
-                .put("dialled", 1)
-                .put("book", folder.resolve(node + "-book.json").toString())
+                .put("rotationInterval", "2s")
+                .put("outbound", 1)
+                .put("addressBook", folder.resolve(node + "-book.json").toString())
                 .put("bootstrap", new JsonArray().add("127.0.0.1:" + other)));
   }
 }

@@ -18,7 +18,7 @@ public final class WorkerProgram extends VerticleBase {
         .setBootstrap(hub)
         .set("key", config().getString("key"))
         .set("peers.inbound", 0)
-        .set("peers.dialled", 0);
+        .set("peers.outbound", 0);
     return Fencewire.start(vertx, options)
         .compose(node -> node.network()
             .handle(RollingRestart.TOPIC, 4, request -> {

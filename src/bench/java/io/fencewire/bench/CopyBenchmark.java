@@ -28,8 +28,8 @@ public final class CopyBenchmark {
   public static void main(String[] args) throws IOException {
     ((Logger) LoggerFactory.getLogger("io.fencewire")).setLevel(Level.ERROR);
     try (ReplicaGroup group = new ReplicaGroup()) {
-      Node hub = group.start("hub", "gossip.journal", "16MiB");
-      Node till = group.start("till", "gossip.journal", "16MiB");
+      Node hub = group.start("hub", "cache.maxBytes", "16MiB");
+      Node till = group.start("till", "cache.maxBytes", "16MiB");
       hub.network()
           .handle("ping", request -> Future.succeededFuture(Buffer.buffer()))
           .await();

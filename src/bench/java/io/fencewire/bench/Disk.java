@@ -51,8 +51,8 @@ public final class Disk {
     return Fencewire.start(
             vertx,
             new FencewireOptions()
-                .set("gossip.folder", folder.toString())
-                .set("gossip.keep", "2GiB"))
+                .set("storage.directory", folder.toString())
+                .set("storage.maxBytes", "2GiB"))
         .await();
   }
 

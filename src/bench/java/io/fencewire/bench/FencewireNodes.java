@@ -107,12 +107,11 @@ final class FencewireNodes implements Network {
         .put("node", name)
         .put("key", key.toString())
         .put("network", new JsonObject().put("name", "bench").put("invitation", invitation))
+        // The nodes share one heap and one disk.
+        .put("cache", JsonObject.of("maxBytes", "8MiB"))
         .put(
-            "gossip",
-            new JsonObject()
-                .put("journal", "8MiB") // they share one heap
-                .put("folder", onDisk ? key + ".messages" : "")
-                .put("keep", "256MiB")) // and one disk
+            "storage",
+            JsonObject.of("directory", onDisk ? key + ".messages" : "", "maxBytes", "256MiB"))
         .put(
             "listen",
             new JsonObject()
@@ -122,8 +121,8 @@ final class FencewireNodes implements Network {
         .put(
             "peers",
             new JsonObject()
-                .put("book", "")
-                .put("dialled", dialled)
+                .put("addressBook", "")
+                .put("outbound", dialled)
                 .put("bootstrap", first == null ? new JsonArray() : new JsonArray().add(first)));
   }
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Times the start and reads of a journal of 1 GiB, and measures its memory: {@code JournalIndex
  * FOLDER MESSAGE_BYTES TOPICS [BATCHES_PER_LOG]}. The first run fills the folder, so that later ones
  * start in a cold JVM. {@code JournalIndex FOLDER node MEMORY} measures a whole node on the folder,
- * with that {@code gossip.journal}.
+ * with that {@code cache.maxBytes}.
  */
 public final class JournalIndex {
   private static final long GIB = 1L << 30;
@@ -143,9 +143,9 @@ public final class JournalIndex {
     Vertx vertx = Vertx.vertx();
     try {
       FencewireOptions options = new FencewireOptions()
-          .set("gossip.folder", folder.toString())
-          .set("gossip.keep", "2GiB")
-          .set("gossip.journal", memory);
+          .set("storage.directory", folder.toString())
+          .set("storage.maxBytes", "2GiB")
+          .set("cache.maxBytes", memory);
       Node node = timed("start", () -> Fencewire.start(vertx, options).await());
       node.network().publish("probe", Buffer.buffer("the start is over")).await();
       System.out.printf("%,d KiB of heap%n", heap() / 1024);

@@ -130,7 +130,7 @@ public final class Prices {
   private static void newcomer(Vertx vertx) throws Exception {
     List<Node> nodes = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
-      FencewireOptions options = new FencewireOptions().set("gossip.journal", "1MiB");
+      FencewireOptions options = new FencewireOptions().set("cache.maxBytes", "1MiB");
       nodes.add(Fencewire.start(
               vertx, i == 0 ? options : options.setBootstrap(nodes.get(i - 1).address()))
           .await());
@@ -148,8 +148,8 @@ public final class Prices {
     all(5_000, i -> nodes.get(0).network().publish("others", other)); // no journal has them now
     for (int round = 0; round < 3; round++) {
       FencewireOptions options = new FencewireOptions()
-          .set("peers.dialled", 1)
-          .set("gossip.journal", "1MiB")
+          .set("peers.outbound", 1)
+          .set("cache.maxBytes", "1MiB")
           .setBootstrap(nodes.get(1 + round).address());
       Node newcomer = Fencewire.start(vertx, options).await();
       long begun = System.nanoTime();

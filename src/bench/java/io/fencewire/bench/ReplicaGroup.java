@@ -35,11 +35,11 @@ final class ReplicaGroup implements AutoCloseable {
     FencewireOptions options = new FencewireOptions()
         .setName(name)
         .setKeyFile(root.resolve(name + ".key").toString())
-        .set("gossip.folder", root.resolve(name).toString())
-        .set("gossip.journal", "1MiB")
-        .set("gossip.give", "1GiB")
+        .set("storage.directory", root.resolve(name).toString())
+        .set("cache.maxBytes", "1MiB")
+        .set("replication.rateLimit", "1GiB")
         .set("server.handshake", "15s")
-        .set("peers.dialled", 0);
+        .set("peers.outbound", 0);
     for (int i = 0; i < settings.length; i += 2) {
       options.set(settings[i], settings[i + 1]);
     }

@@ -101,11 +101,11 @@ public final class ReplicationBenchmark {
 
   /** One author and two receivers, all with folders. The author's CPU time is included. */
   private static String live(ReplicaGroup group, boolean isNamed) throws InterruptedException {
-    Node author = group.start("author", "gossip.journal", "64MiB");
+    Node author = group.start("author", "cache.maxBytes", "64MiB");
     AtomicReference<CountDownLatch> missing = new AtomicReference<>(new CountDownLatch(0));
     Runnable delivered = () -> Objects.requireNonNull(missing.get()).countDown();
     for (String name : List.of("a", "b")) {
-      Node node = group.start(name, "gossip.journal", "64MiB");
+      Node node = group.start(name, "cache.maxBytes", "64MiB");
       connect(node, author);
       if (isNamed) {
         read(node, TOPIC, "billing", delivered).await();
@@ -176,7 +176,7 @@ public final class ReplicationBenchmark {
       throws InterruptedException {
     int count = 8_192;
     Node[] replicas = Stream.of("a", "b", "c")
-        .map(name -> group.start(name, "gossip.journal", memory))
+        .map(name -> group.start(name, "cache.maxBytes", memory))
         .toArray(Node[]::new);
     connect(replicas[0], replicas[1], replicas[2]);
     connect(replicas[1], replicas[2]);
@@ -187,7 +187,7 @@ public final class ReplicationBenchmark {
     copies.forEach(missing -> await(missing, "messages of a replica"));
     awaitQuiet();
     Machine before = Machine.now();
-    Node node = group.start("new", "gossip.journal", memory);
+    Node node = group.start("new", "cache.maxBytes", memory);
     connect(node, replicas);
     await(consume(node, isTable, count), "messages of the new node");
     awaitQuiet();
@@ -237,11 +237,11 @@ public final class ReplicationBenchmark {
     List<Node> nodes = Stream.of("1GiB", "8MiB")
         .map(keep -> group.start(
             "keep" + keep,
-            "gossip.keep",
+            "storage.maxBytes",
             keep,
             "heartbeat.interval",
             "10m",
-            "server.silence",
+            "server.idleTimeout",
             "30m"))
         .toList();
     repeat(10_000, 250, i -> nodes.get(0).network().publish(TOPIC + i, body(i)));

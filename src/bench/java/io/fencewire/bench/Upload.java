@@ -232,7 +232,7 @@ public final class Upload implements Callable<Integer> {
             .put(
                 "peers",
                 new JsonObject()
-                    .put("book", "")
+                    .put("addressBook", "")
                     .put("bootstrap", peer == null ? new JsonArray() : new JsonArray().add(peer))));
   }
 

@@ -45,7 +45,7 @@ final class AleoCases {
         "aleo",
         AleoKeyFormat.FORM,
         jvm -> new FencewireOptions()
-            .set("network.profile", "aleo-testnet")
+            .set("network.protocol", "aleo-testnet")
             .set("heartbeat.interval", "100ms")
             .set("peers.outbound", 0));
     ListenAddress server = ListenAddress.parse(fleet.lastServer(node).address());

@@ -209,7 +209,8 @@ final class MessageCases {
     app.peer().store(app.topic() + ".us", "us");
     assertThat(heard.next().getString("topic")).isEqualTo(app.topic() + ".us");
 
-    assertThat(Caller.field("text", app.json("read", "pattern", pattern).getJsonArray("messages")))
+    assertThat(
+            Caller.field("text", app.json("replay", "pattern", pattern).getJsonArray("messages")))
         .containsExactlyInAnyOrder("eu", "us");
     app.json("unsubscribe", "pattern", pattern);
   }
@@ -337,7 +338,7 @@ final class MessageCases {
 
   @AcceptanceCase(feature = Feature.REPLAY, nodes = Nodes.DEVICE, api = Api.JSON)
   static void theJsonSyncStatusCountsTheHub(Caller app) {
-    app.json("read", "topic", app.topic());
+    app.json("replay", "topic", app.topic());
     until(() -> assertThat(app.json("syncStatus").getInteger("replicas")).isPositive());
   }
 
@@ -347,7 +348,7 @@ final class MessageCases {
     app.peer().store(app.topic(), "2");
 
     assertThat(Caller.field(
-            "id", app.json("read", "topic", app.topic(), "most", 1).getJsonArray("messages")))
+            "id", app.json("replay", "topic", app.topic(), "most", 1).getJsonArray("messages")))
         .containsExactly(first);
     JsonObject rest = app.json("replay", "topic", app.topic(), "after", first);
     assertThat(Caller.field("text", rest.getJsonArray("messages"))).containsExactly("2");
@@ -362,11 +363,10 @@ final class MessageCases {
   static void aPurgeEmptiesATopicInEveryJvm(Caller app) {
     List<Runnable> purges = List.of(
         () -> await(app.network().purge(app.topic())),
-        () -> app.json("purge", "topic", app.topic()),
-        () -> app.json("forget", "topic", app.topic()));
+        () -> app.json("purge", "topic", app.topic()));
     for (Runnable purge : purges) {
       await(app.texts().publish("secret"));
-      assertThat(app.json("read", "topic", app.topic()).getJsonArray("messages"))
+      assertThat(app.json("replay", "topic", app.topic()).getJsonArray("messages"))
           .hasSize(1);
       purge.run();
       for (Node jvm : app.fleet().hub()) {

@@ -188,7 +188,7 @@ final class NetworkCases {
 
     app.fleet().kiosk().store(app.topic(), "hello");
     String author = Caller.field(
-            "author", app.json("read", "topic", app.topic()).getJsonArray("messages"))
+            "author", app.json("replay", "topic", app.topic()).getJsonArray("messages"))
         .get(0);
     for (int query = 0; query < 2; query++) { // any JVM may get the command
       assertThat(app.json("membership", "peer", author).getString("name")).isEqualTo("kiosk");

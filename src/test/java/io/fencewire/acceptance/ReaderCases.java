@@ -194,10 +194,10 @@ final class ReaderCases {
     app.atEnd(silent::unregister);
     app.peer().publish(app.topic(), "1");
     for (int start = 0; start < 3; start++) {
-      app.json("continue", "topic", app.topic(), "as", "audit");
+      app.json("startReader", "topic", app.topic(), "as", "audit");
       unanswered.next();
     }
-    app.json("cancel", "topic", app.topic(), "as", "audit");
+    app.json("stopReader", "topic", app.topic(), "as", "audit");
   }
 
   @AcceptanceCase(feature = Feature.GROUPS)

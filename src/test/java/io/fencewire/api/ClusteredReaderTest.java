@@ -37,7 +37,7 @@ class ClusteredReaderTest {
         new FencewireOptions()
             .setName("shop")
             .setKeyFile(folder.resolve("shop.key").toString())
-            .set("gossip.folder", folder.resolve("messages").toString())));
+            .set("storage.directory", folder.resolve("messages").toString())));
   }
 
   /** Only a node outside a cluster creates its key. */
@@ -74,8 +74,8 @@ class ClusteredReaderTest {
       Node node = start(host);
       MessageId bad = await(node.network().publish("orders", Buffer.buffer("bad")));
       await(node.network().publish("orders", Buffer.buffer("a")));
-      Subscription reader =
-          await(remote.read("orders", "billing", new Reading().setMaxAttempts(1), this::book));
+      Subscription reader = await(
+          remote.read("orders", "billing", new ReaderOptions().setMaxAttempts(1), this::book));
       awaitHandled("a");
       List<ReaderStatus> idle = List.of(new ReaderStatus("orders", "billing", 0, true));
       Patience.until(() -> await(remote.readers()).equals(idle), () -> "it lags");

@@ -183,11 +183,11 @@ class ConvergenceTest {
     LogId log = await(prices(shop).publish("tea=1")).log();
     awaitKeys(table(archive), "tea");
     close(archive);
-    await(shop.network().forget("prices"));
+    await(shop.network().purge("prices"));
     publish(shop, "milk=1");
     Node till = connect(start("till"), shop);
     assertThat(table(till).uncovered()).containsExactly(new BatchRange(log, 1, 1));
-    Subscription reader = read(till, new Reading());
+    Subscription reader = read(till, new ReaderOptions());
     until(() -> handled, List.of("milk=1"));
     assertThat(page(till, new JsonObject()).getJsonArray("gaps")).hasSize(1);
     NodeBus bus = new NodeBus(vertx, "till");
@@ -239,7 +239,7 @@ class ConvergenceTest {
     publish(shop, "tea=1");
     Node till = connect(start("till"), shop);
     Latest<String> table = table(till);
-    await(till.network().forget("prices"));
+    await(till.network().purge("prices"));
     publish(shop, "milk=1");
     awaitKeys(table, "milk");
     close(till);
@@ -255,11 +255,11 @@ class ConvergenceTest {
     Node first = start("till");
     // An age lacks its transit time, and in doubt a message is delivered.
     until(() -> System.currentTimeMillis() > published + 2_000, true);
-    await(read(first, new Reading().setFromNow(true)).cancel());
+    await(read(first, new ReaderOptions().setFromNow(true)).cancel());
     close(first);
     publish(shop, "new=1");
     Node till = start("till");
-    read(till, new Reading().setFromNow(true));
+    read(till, new ReaderOptions().setFromNow(true));
     connect(till, shop);
     until(() -> handled, List.of("new=1"));
     until(() -> await(till.network().readers()).get(0).lag(), 0L);
@@ -275,7 +275,7 @@ class ConvergenceTest {
     Node till = start("till");
     table(till).onStatus(status -> seen.put("table", status));
     prices(till).replay().statusHandler(status -> seen.put("replay", status));
-    read(till, new Reading().setStatusHandler(status -> seen.put("reader", status)));
+    read(till, new ReaderOptions().setStatusHandler(status -> seen.put("reader", status)));
     until(() -> List.copyOf(seen.values()), Collections.nCopies(4, SyncStatus.ALONE));
     connect(till, start("shop"));
     SyncStatus inSync = new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0);
@@ -305,8 +305,8 @@ class ConvergenceTest {
   }
 
   private static JsonObject page(Node node, JsonObject command) {
-    return await(
-        new JsonCommands(node.network()).execute(command.put("do", "read").put("topic", "prices")));
+    return await(new JsonCommands(node.network())
+        .execute(command.put("do", "replay").put("topic", "prices")));
   }
 
   private Node start(String name) {
@@ -316,8 +316,8 @@ class ConvergenceTest {
             .setName(name)
             .setListen("127.0.0.1", 0)
             .setKeyFile(folder.resolve(name + ".key").toString())
-            .set("gossip.folder", folder.resolve(name).toString())
-            .set("gossip.tables", "1MiB")));
+            .set("storage.directory", folder.resolve(name).toString())
+            .set("tables.maxBytes", "1MiB")));
   }
 
   private static Node connect(Node node, Node other) {
@@ -380,7 +380,7 @@ class ConvergenceTest {
     return table;
   }
 
-  private Subscription read(Node node, Reading how) {
+  private Subscription read(Node node, ReaderOptions how) {
     return await(prices(node).read("billing", how, message -> {
       handled.add(message.body());
       return Future.succeededFuture();

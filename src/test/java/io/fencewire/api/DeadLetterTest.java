@@ -52,8 +52,8 @@ class DeadLetterTest {
   private final List<Throwable> reported = new CopyOnWriteArrayList<>();
   private final List<String> handled = new CopyOnWriteArrayList<>();
   private final Vertx vertx = Vertx.vertx().exceptionHandler(reported::add);
-  private final Reading twice =
-      new Reading().setMaxAttempts(2).setBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
+  private final ReaderOptions twice =
+      new ReaderOptions().setMaxAttempts(2).setBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
 
   @AfterEach
   void close() {
@@ -66,7 +66,7 @@ class DeadLetterTest {
         new FencewireOptions()
             .setName(name)
             .setKeyFile(folder.resolve(name + ".key").toString())
-            .set("gossip.folder", folder.resolve(name).toString())));
+            .set("storage.directory", folder.resolve(name).toString())));
   }
 
   private static List<MessageId> publish(Node node, String... orders) {
@@ -78,7 +78,7 @@ class DeadLetterTest {
   private static Subscription read(
       Node node,
       Codec<String> codec,
-      Reading how,
+      ReaderOptions how,
       Function<Message<String>, Future<Void>> handler) {
     return await(node.network().topic("orders", codec).read("billing", how, handler));
   }
@@ -163,7 +163,7 @@ class DeadLetterTest {
     read(
         node,
         TEXT,
-        new Reading().setMaxAttempts(1),
+        new ReaderOptions().setMaxAttempts(1),
         order -> order.id().equals(id) ? Future.future(attempts::add) : book(order));
     for (int attempt = 1; attempt <= 2; attempt++) {
       int count = attempt;
@@ -190,14 +190,14 @@ class DeadLetterTest {
   void aRetryInItsBackoffContinuesAfterASeekOrARedeploy(boolean seeks) {
     Node node = start("shop");
     MessageId id = publish(node, "bad").get(0);
-    Subscription strict = read(node, NUMBERS, new Reading(), this::book);
+    Subscription strict = read(node, NUMBERS, new ReaderOptions(), this::book);
     awaitLetters(node, 1);
     await(strict.cancel());
     await(billing(node).retry(id));
     AtomicBoolean isFixed = new AtomicBoolean();
     Function<Message<String>, Future<Void>> handler =
         order -> isFixed.get() ? book(order) : bookUnlessBad(order);
-    Subscription reader = read(node, TEXT, new Reading(), handler);
+    Subscription reader = read(node, TEXT, new ReaderOptions(), handler);
     Patience.until(() -> awaitLetters(node, 1).get(0).attempts() > 1, () -> "no retry");
 
     isFixed.set(true);
@@ -205,7 +205,7 @@ class DeadLetterTest {
       await(billing(node).seekToEnd());
     } else {
       await(reader.cancel());
-      read(node, TEXT, new Reading(), handler);
+      read(node, TEXT, new ReaderOptions(), handler);
     }
     awaitHandled("bad");
     awaitLetters(node, 0);
@@ -218,7 +218,7 @@ class DeadLetterTest {
     await(till.network().connect(node.address()));
     AtomicBoolean isFixed = new AtomicBoolean();
     Promise<Void> hanging = Promise.promise();
-    read(node, TEXT, new Reading().setMaxAttempts(1), order -> {
+    read(node, TEXT, new ReaderOptions().setMaxAttempts(1), order -> {
       Future<Void> done = isFixed.get() ? book(order) : bookUnlessBad(order);
       return order.body().equals("hangs") ? hanging.future() : done;
     });
@@ -244,7 +244,7 @@ class DeadLetterTest {
     read(
         node,
         TEXT,
-        new Reading(),
+        new ReaderOptions(),
         order -> bookUnlessBad(order)
             .recover(problem -> hangs
                 ? Future.future(never -> reported.add(problem))
@@ -293,7 +293,7 @@ class DeadLetterTest {
     Node node = start("shop");
     int limit = size == 4 ? 9_000 : 115; // the last tenth is for other authors
     Buffer bad = Buffer.buffer("x".repeat(size));
-    read(node, NUMBERS, new Reading(), this::book);
+    read(node, NUMBERS, new ReaderOptions(), this::book);
     await(Future.all(IntStream.range(0, limit)
         .mapToObj(i -> node.network().publish("orders", bad))
         .toList()));
@@ -315,15 +315,15 @@ class DeadLetterTest {
     Node archive = start("archive");
     await(archive.network().connect(shop.address()));
     MessageId early = publish(shop, "early").get(0);
-    Subscription copy = read(archive, TEXT, new Reading(), this::book);
+    Subscription copy = read(archive, TEXT, new ReaderOptions(), this::book);
     awaitHandled("early");
     await(copy.cancel());
     await(archive.close());
-    await(shop.network().forget("orders"));
+    await(shop.network().purge("orders"));
     publish(shop, "later");
     Node till = start("till");
     await(till.network().connect(shop.address()));
-    read(till, TEXT, new Reading().setDeliverLate(deliversLate), this::book);
+    read(till, TEXT, new ReaderOptions().setDeliverLate(deliversLate), this::book);
     awaitHandled("later");
 
     await(start("archive").network().connect(till.address()));
@@ -408,7 +408,7 @@ class DeadLetterTest {
 
   @Test
   void theBackoffDoublesFromOneSecondToFiveMinutes() {
-    RetryPolicy usual = new Reading().retryPolicy();
+    RetryPolicy usual = new ReaderOptions().retryPolicy();
     assertThat(IntStream.of(1, 2, 9, 10, Integer.MAX_VALUE).mapToLong(usual::backoffMillis))
         .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
   }
@@ -420,7 +420,7 @@ class DeadLetterTest {
     String[] large = Collections.nCopies(130, "x".repeat(120_000)).toArray(String[]::new);
     List<Node> authors =
         List.of(archiveAndForget("shop", large), archiveAndForget("kiosk", "early"));
-    read(till, TEXT, new Reading(), this::book);
+    read(till, TEXT, new ReaderOptions(), this::book);
     for (Node author : authors) {
       await(till.network().connect(author.address()));
       awaitHandled("later");
@@ -442,12 +442,12 @@ class DeadLetterTest {
     Node author = start(name);
     Node archive = start(name + "-archive");
     await(archive.network().connect(author.address()));
-    Subscription copy = read(archive, TEXT, new Reading(), this::book);
+    Subscription copy = read(archive, TEXT, new ReaderOptions(), this::book);
     publish(author, orders);
     awaitHandled(orders);
     await(copy.cancel());
     await(archive.close());
-    await(author.network().forget("orders"));
+    await(author.network().purge("orders"));
     publish(author, "later");
     return author;
   }
@@ -481,7 +481,7 @@ class DeadLetterTest {
     read(
         node,
         TEXT,
-        new Reading().setMaxAttempts(1),
+        new ReaderOptions().setMaxAttempts(1),
         order -> bookUnlessBad(order)
             .compose(booked ->
                 order.body().equals("next") ? Future.succeededFuture() : running.future()));
@@ -516,7 +516,7 @@ class DeadLetterTest {
     Node node = start("shop");
     Node till = start("till");
     await(till.network().connect(node.address()));
-    Subscription strict = read(node, NUMBERS, new Reading(), this::book);
+    Subscription strict = read(node, NUMBERS, new ReaderOptions(), this::book);
     publish(node, "hangs");
     awaitLetters(node, 1);
     publish(till, "other");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A till with {@code gossip.carry = wanted} beside a hub, through the public API. */
+/** A till with {@code gossip.edge = true} beside a hub, through the public API. */
 class EdgeNodeTest {
   private static final Codec<String> TEXT = Codec.of(Buffer::buffer, Buffer::toString);
   private static final String RETENTION = "[{\"topic\": \"sales\", \"keep\": \"2MiB\"}]";
@@ -43,7 +43,7 @@ class EdgeNodeTest {
 
   @BeforeEach
   void start() {
-    hub = start("hub", "all");
+    hub = start("hub", false);
     till = startTill();
   }
 
@@ -129,21 +129,21 @@ class EdgeNodeTest {
   }
 
   private Node startTill() {
-    Node node = start("till", "wanted");
+    Node node = start("till", true);
     await(node.network().connect(hub.address()));
     return node;
   }
 
-  private Node start(String name, String carry) {
+  private Node start(String name, boolean isEdge) {
     return await(Fencewire.start(
         vertx,
         new FencewireOptions()
             .setName(name)
             .setListen("127.0.0.1", 0)
             .setKeyFile(folder.resolve(name + ".key").toString())
-            .set("gossip.folder", folder.resolve(name).toString())
+            .set("storage.directory", folder.resolve(name).toString())
             .set("gossip.retention", name.equals("hub") ? RETENTION : "[]")
-            .set("gossip.carry", carry)));
+            .set("gossip.edge", isEdge)));
   }
 
   private static Topic<String> topic(Node node, String name) {

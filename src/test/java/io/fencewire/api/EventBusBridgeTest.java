@@ -81,7 +81,7 @@ class EventBusBridgeTest {
   }
 
   private Site site(EventBusBridgeOptions options) {
-    return site(options, new FencewireOptions().set("peers.dialled", 0));
+    return site(options, new FencewireOptions().set("peers.outbound", 0));
   }
 
   private Site site(EventBusBridgeOptions options, FencewireOptions settings) {
@@ -281,7 +281,7 @@ class EventBusBridgeTest {
   void aGapIsReported() throws Exception {
     Site shop = site(
         in(),
-        new FencewireOptions().set("peers.dialled", 0).set("gossip.validationTimeout", "100ms"));
+        new FencewireOptions().set("peers.outbound", 0).set("gossip.validationTimeout", "100ms"));
     await(shop.network.validate(
         "eventbus/a", message -> Promise.<Judgement>promise().future()));
     site(out()).bus.publish("a", 1);
@@ -384,7 +384,7 @@ class EventBusBridgeTest {
 
   @Test
   void aBridgeOutlivesARestartOfItsNodeAndOfItsConsumer() throws Exception {
-    FencewireOptions settings = new FencewireOptions().setName("port").set("peers.dialled", 0);
+    FencewireOptions settings = new FencewireOptions().setName("port").set("peers.outbound", 0);
     Site port = site(in(), settings);
     var old = port.bus.consumer("a", message -> message.reply("old"));
     Site ferry = site(out());

@@ -37,8 +37,8 @@ class ExpiredJobRetryTest {
 
   private Future<Buffer> request(int retries) {
     deepest.accumulateAndGet(depth.incrementAndGet(), Math::max);
-    Future<Buffer> reply =
-        alpha.request("nobody", Buffer.buffer(), new Asking().setPatience(Duration.ofMillis(20)));
+    Future<Buffer> reply = alpha.request(
+        "nobody", Buffer.buffer(), new PeerRequestOptions().setTimeout(Duration.ofMillis(20)));
     depth.decrementAndGet();
     return reply.recover(expired -> retries == 0 ? Future.succeededFuture() : request(retries - 1));
   }

@@ -39,7 +39,7 @@ class JobCallerTest {
   void aFullQueueRefusesInsideTheCall(ThreadingModel model) {
     await(beta.handle(TOPIC, request -> Promise.<Buffer>promise().future()));
     await(alpha.connect(nodes.betaAddress()));
-    Asking patient = new Asking().setPatience(Duration.ofMinutes(10));
+    PeerRequestOptions patient = new PeerRequestOptions().setTimeout(Duration.ofMinutes(10));
 
     await(nodes.vertx.deployVerticle(
         context -> {
@@ -63,7 +63,8 @@ class JobCallerTest {
     await(nodes.vertx.deployVerticle(
         context -> {
           List<PeerId> tried = new ArrayList<>();
-          Future<Buffer> reply = alpha.request(TOPIC, BODY, new Asking().setTried(tried::add));
+          Future<Buffer> reply =
+              alpha.request(TOPIC, BODY, new PeerRequestOptions().setTried(tried::add));
           assertThat(tried).containsExactly(worker);
           return reply;
         },

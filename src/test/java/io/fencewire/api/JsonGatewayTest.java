@@ -124,7 +124,7 @@ class JsonGatewayTest {
         .vertx
         .eventBus()
         .localConsumer("fencewire.alpha.json.continue.orders.billing", given::add);
-    JsonObject read = command("continue").put("topic", "orders").put("as", "billing");
+    JsonObject read = command("startReader").put("topic", "orders").put("as", "billing");
     assertThat(ask(read).getString("address")).isEqualTo(billing.address());
     Message<JsonObject> one = given.poll(10, TimeUnit.SECONDS);
     assertThat(text(one.body())).isEqualTo("one");
@@ -148,8 +148,8 @@ class JsonGatewayTest {
             .put("lag", 2)
             .put("deadLetters", 0)
             .put("isReading", true));
-    JsonObject forget = command("forget").put("topic", "orders").put("as", "billing");
-    assertThat(ask(forget).getString("error"))
+    JsonObject delete = command("deleteReader").put("topic", "orders").put("as", "billing");
+    assertThat(ask(delete).getString("error"))
         .contains("reader 'billing' of topic 'orders' is running");
   }
 
@@ -245,7 +245,7 @@ class JsonGatewayTest {
         new FencewireOptions()
             .setName("hasty")
             .set("listen.transport", "plain")
-            .set("gossip.validate", "500ms")));
+            .set("gossip.validationTimeout", "500ms")));
     assertThat(ask(command("connect").put("address", hasty.address())).getString("error"))
         .isNull();
     subscribe("hasty");

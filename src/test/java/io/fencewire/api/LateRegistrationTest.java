@@ -40,7 +40,7 @@ class LateRegistrationTest {
 
   LateRegistrationTest(@TempDir Path folder) {
     node = await(Fencewire.start(
-        vertx, new FencewireOptions().setName("shop").set("gossip.folder", folder.toString())));
+        vertx, new FencewireOptions().setName("shop").set("storage.directory", folder.toString())));
     network = node.network();
   }
 

@@ -70,7 +70,7 @@ class ReaderFailureTest {
   @Tag("slow")
   void aFailureReachesTheExceptionHandlerAndTheMessageIsRetried(Fault fault) {
     AtomicBoolean fails = new AtomicBoolean(true);
-    read(new Reading(), order -> fails.getAndSet(false) ? fail(fault) : handle(order));
+    read(new ReaderOptions(), order -> fails.getAndSet(false) ? fail(fault) : handle(order));
 
     await(orders.publish(1));
     await(orders.publish(2));
@@ -83,7 +83,7 @@ class ReaderFailureTest {
 
   @Test
   void withoutAnExceptionHandlerTheLogNamesTheReaderAndTheMessage() {
-    await(orders.read("billing", new Reading(), order -> fail(Fault.FAILED_FUTURE)));
+    await(orders.read("billing", new ReaderOptions(), order -> fail(Fault.FAILED_FUTURE)));
 
     var id = await(orders.publish(1));
 
@@ -93,7 +93,7 @@ class ReaderFailureTest {
 
   @Test
   void anUndecodableMessageIsLoggedIfThereIsNoGapHandler() {
-    read(new Reading(), this::handle);
+    read(new ReaderOptions(), this::handle);
 
     await(network.publish("orders", Buffer.buffer("seven")));
     await(orders.publish(8));
@@ -105,7 +105,7 @@ class ReaderFailureTest {
   @Test
   void anUndecodableMessageGoesToTheGapHandler() {
     List<Gap> gaps = new CopyOnWriteArrayList<>();
-    read(new Reading().setGapHandler(gaps::add), this::handle);
+    read(new ReaderOptions().setGapHandler(gaps::add), this::handle);
 
     var id = await(network.publish("orders", Buffer.buffer("seven")));
     await(orders.publish(8));
@@ -114,7 +114,7 @@ class ReaderFailureTest {
     assertThat(gaps).containsExactly(new Gap(id.log(), 1, 1, Gap.Reason.UNREADABLE));
   }
 
-  private void read(Reading how, Function<Message<Integer>, Future<Void>> handler) {
+  private void read(ReaderOptions how, Function<Message<Integer>, Future<Void>> handler) {
     await(vertx.deployVerticle(context -> {
       context.exceptionHandler(reported::add);
       return orders.read("billing", how, handler);

@@ -185,7 +185,7 @@ class RegistrationLifecycleTest {
   void aTableMadeBeforeTheNodeStartsGetsItsFile(@TempDir Path folder) throws IOException {
     Topic<String> topic = PeerNetwork.of(nodes.vertx, "late").topic(TOPIC, TEXT);
     Latest<String> table = topic.latest(Key::of);
-    Node node = startLate("gossip.folder", folder.toString());
+    Node node = startLate("storage.directory", folder.toString());
     await(table.complete());
     await(topic.publish("tea"));
     Patience.until(() -> table.size() == 1, () -> "the table is empty");
@@ -201,7 +201,7 @@ class RegistrationLifecycleTest {
   void aTableMadeBeforeTheNodeStartsGetsItsLimit() {
     Topic<String> topic = PeerNetwork.of(nodes.vertx, "late").topic(TOPIC, TEXT);
     Latest<String> table = topic.latest(text -> Key.of(text.strip()));
-    startLate("gossip.tables", "1MiB");
+    startLate("tables.maxBytes", "1MiB");
     await(table.complete());
 
     for (int i = 0; i < 20; i++) {
@@ -268,7 +268,7 @@ class RegistrationLifecycleTest {
       case STATUS_OF_A_READER ->
         callback -> topic.read(
             "billing",
-            new Reading()
+            new ReaderOptions()
                 .setStatusHandler(status -> callback.accept(status.state().name())),
             message -> Future.succeededFuture());
       case STATUS_OF_AN_OUTSIDE_TABLE -> {

@@ -55,7 +55,7 @@ class ResumeTest {
 
   private static List<MessageId> jsonPages(Node node) {
     JsonCommands commands = new JsonCommands(node.network());
-    JsonObject read = JsonObject.of("do", "read", "topic", "orders", "most", 3);
+    JsonObject read = JsonObject.of("do", "replay", "topic", "orders", "most", 3);
     List<MessageId> ids = new ArrayList<>();
     for (int page = 0; page < 5; page++) {
       for (Object message : await(commands.execute(read.copy())).getJsonArray("messages")) {

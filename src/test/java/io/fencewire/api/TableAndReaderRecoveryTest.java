@@ -148,7 +148,7 @@ class TableAndReaderRecoveryTest {
     publish("tea=1");
     awaitKey(table, "tea");
 
-    await(node.network().forget("prices"));
+    await(node.network().purge("prices"));
 
     assertThat(table.keys()).isEmpty();
     awaitHandled("tea: null");
@@ -233,7 +233,7 @@ class TableAndReaderRecoveryTest {
     Latest<String> second = completeTable();
     await(node.close());
 
-    await(start("shop", "1MiB").network().forget("prices"));
+    await(start("shop", "1MiB").network().purge("prices"));
 
     assertThat(second.keys()).isEmpty();
     assertThat(table.keys()).isEmpty();
@@ -262,7 +262,7 @@ class TableAndReaderRecoveryTest {
     Latest<String> table = await(busy.future());
     publish("rice=1");
 
-    await(node.network().forget("prices").onComplete(forgotten));
+    await(node.network().purge("prices").onComplete(forgotten));
 
     publish("milk=1");
     awaitKey(table, "milk");
@@ -317,8 +317,8 @@ class TableAndReaderRecoveryTest {
             .setName(name)
             .setListen("127.0.0.1", 0)
             .setKeyFile(folder.resolve(name + ".key").toString())
-            .set("gossip.folder", folder.resolve(name).toString())
-            .set("gossip.tables", tableSize)));
+            .set("storage.directory", folder.resolve(name).toString())
+            .set("tables.maxBytes", tableSize)));
   }
 
   private Topic<String> prices(String node) {

@@ -114,7 +114,7 @@ class TracingTest {
             .setKeyFile(folder.resolve(name + ".key").toString())
             .setStorageDirectory(folder.resolve(name).toString())
             .set("server.handshake", "20s")
-            .set("server.dial", "20s")));
+            .set("server.connectTimeout", "20s")));
   }
 
   private static String traceId() {
@@ -213,8 +213,8 @@ class TracingTest {
             .execute(plain)
             .compose(sent -> commands.execute(plain.copy().put("key", "7"))));
 
-    JsonArray messages =
-        await(commands.execute(JsonObject.of("do", "read", "topic", "t"))).getJsonArray("messages");
+    JsonArray messages = await(commands.execute(JsonObject.of("do", "replay", "topic", "t")))
+        .getJsonArray("messages");
     assertThat(messages.getJsonObject(0).fieldNames()).doesNotContain("headers");
     assertThat(messages.getJsonObject(1).getJsonObject("headers").fieldNames())
         .contains("traceparent");

@@ -344,6 +344,6 @@ class UndeployedCallerTest {
   }
 
   private static Future<Buffer> request(PeerNetwork network) {
-    return network.request(TOPIC, BODY, new Asking().setPatience(TIMEOUT));
+    return network.request(TOPIC, BODY, new PeerRequestOptions().setTimeout(TIMEOUT));
   }
 }

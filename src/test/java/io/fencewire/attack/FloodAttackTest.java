@@ -334,7 +334,7 @@ class FloodAttackTest {
   @Test
   void aMessageIsPassedOnOnceHoweverOftenItComes() {
     Row row = Row.of("F9", "four peers: one message again and again, and as many different ones")
-        .with("gossip.journal=8MiB", PLAIN);
+        .with("cache.maxBytes=8MiB", PLAIN);
     row.attack(node -> {
       long before = node.heap();
       Map<Long, Integer> heard = new HashMap<>();
@@ -390,7 +390,7 @@ class FloodAttackTest {
     Row row = Row.of(
             "F10",
             "addresses that are invented, forbidden or the node's own, from 10 peers at one address")
-        .with("peers.dialled=8");
+        .with("peers.outbound=8");
     row.attack(node -> {
       try (Stranger stranger = Stranger.join(node, Key.draw(), address(0))) {
         stranger.send(Frame.peerResponse(Frame.address(127, 200, 0, 1, 1)));

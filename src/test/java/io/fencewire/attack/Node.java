@@ -84,8 +84,8 @@ final class Node implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     List<String> all = new ArrayList<>(List.of(
         "key=" + folder.resolve("key"),
-        "peers.book=",
-        "peers.dialled=0",
+        "peers.addressBook=",
+        "peers.outbound=0",
         "listen.port=0",
         "admin.enabled=true",
         "admin.port=0"));

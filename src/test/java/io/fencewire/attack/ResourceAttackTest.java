@@ -28,14 +28,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(Table.class)
 class ResourceAttackTest {
   private static final String PLAIN = "listen.transport=plain";
-  private static final String SMALL_JOURNAL = "gossip.journal=8MiB";
+  private static final String SMALL_JOURNAL = "cache.maxBytes=8MiB";
   private static final int MIB = 1 << 20;
 
   @Test
   void whoNeverReadsIsClosedAndCostsNoMoreThanHisQueue() {
     int deaf = size(40, 100);
     Row row = Row.of("R1", "peers that never read, while much is published")
-        .with("peers.inbound=" + (deaf + 2), "server.stall=10s", PLAIN, SMALL_JOURNAL);
+        .with("peers.inbound=" + (deaf + 2), "server.writeTimeout=10s", PLAIN, SMALL_JOURNAL);
     row.attack(node -> {
       long before = node.heap();
       List<Stranger> peers = new ArrayList<>();
@@ -260,7 +260,7 @@ class ResourceAttackTest {
   @Test
   void whoHardlyGetsProcessorTimeTakesNobodyForDead() {
     Row row = Row.of("R8", "eight others want the one processor that the node has")
-        .with("peers.inbound=21", "heartbeat.interval=1s", "server.silence=5s");
+        .with("peers.inbound=21", "heartbeat.interval=1s", "server.idleTimeout=5s");
     row.attack(node -> {
       int seconds = size(45, 600);
       List<Healthy> peers = new ArrayList<>();

@@ -63,7 +63,7 @@ class WebSocketChurnTest {
 
   @Test
   void allClientsButOneStopReading() throws Exception {
-    try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("gossip.journal=8MiB"))) {
+    try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("cache.maxBytes=8MiB"))) {
       Client publisher = new Client(node);
       String address =
           publisher.call(JsonObject.of("do", "subscribe", "topic", "frames")).getString("address");
@@ -93,7 +93,7 @@ class WebSocketChurnTest {
 
   @Test
   void manyClientsPipelineLargeMessagesWhileEventStreamsStall() throws Exception {
-    try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("gossip.journal=4MiB"))) {
+    try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("cache.maxBytes=4MiB"))) {
       List<Socket> streams = new ArrayList<>();
       for (int i = 0; i < 16; i++) {
         Socket stream = new Socket(InetAddress.getLoopbackAddress(), node.admin());
@@ -138,7 +138,7 @@ class WebSocketChurnTest {
       worker.register(ORDERS);
       worker.register(
           worker.call(JsonObject.of("do", "subscribe", "topic", "prices")).getString("address"));
-      worker.call(JsonObject.of("do", "continue", "topic", "orders", "as", "billing"));
+      worker.call(JsonObject.of("do", "startReader", "topic", "orders", "as", "billing"));
       worker.call(JsonObject.of("do", "handle", "topic", "resize", "atOnce", 1));
       caller.send(
           JsonObject.of("do", "request", "topic", "resize", "text", "photo", "seconds", 30));

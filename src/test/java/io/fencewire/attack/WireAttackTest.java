@@ -175,7 +175,7 @@ class WireAttackTest {
   @Test
   void aLengthThatCantBeIsRefusedBeforeAByteOfTheBody() {
     Row row = Row.of("W4", "lengths of 0, 1, one too much, 2³¹ and more; bodies that never come")
-        .with("server.silence=8s", "heartbeat.interval=2s", "peers.inbound=200");
+        .with("server.idleTimeout=8s", "heartbeat.interval=2s", "peers.inbound=200");
     row.attack(node -> {
       int[] lengths = {0, 1, BATCH_MAX + 1, Integer.MAX_VALUE, Integer.MIN_VALUE, -1};
       Crowd.run("lengths", THREADS, lengths.length * 3 * size(10, 100), (thread, number) -> {

@@ -158,11 +158,11 @@ final class FaultSchedule {
         .put("listen.host", host(node))
         .put("listen.port", 4130)
         .put("listen.transport", hasTls ? "tls" : "plain")
-        .put("peers.dialled", isMesh ? 8 : 0)
+        .put("peers.outbound", isMesh ? 8 : 0)
         .put("server.handshake", "15s")
         .put("server.attempts", 1_000)
-        .put("gossip.journal", "1MiB")
-        .put("gossip.folder", isReplica ? folder.resolve("store-" + node).toString() : "");
+        .put("cache.maxBytes", "1MiB")
+        .put("storage.directory", isReplica ? folder.resolve("store-" + node).toString() : "");
     record(node, isReplica ? "start folder" : "start memory");
     process.recordTo(line -> record(node, line));
     starts++;

@@ -9,7 +9,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Gap;
 import io.vertx.core.Context;
@@ -132,7 +132,7 @@ public final class NodeProgram {
   }
 
   private void read() {
-    Reading reading = new Reading().setGapHandler(gap -> recordGap("reader", gap));
+    ReaderOptions reading = new ReaderOptions().setGapHandler(gap -> recordGap("reader", gap));
     network
         .read(TOPIC, "billing", reading, message -> {
           // A slow handler lets a kill fall between a delivery and its success.
@@ -182,7 +182,7 @@ public final class NodeProgram {
             new FencewireOptions()
                 .setName(name)
                 .set("listen.transport", "plain")
-                .set("gossip.folder", copy.toString()))
+                .set("storage.directory", copy.toString()))
         .onSuccess(node -> node.network()
             .replay(TOPIC)
             .handler(message -> record("stored " + name + " " + message.body().getInt(0))))

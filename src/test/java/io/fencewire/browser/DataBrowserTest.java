@@ -10,7 +10,7 @@ import io.fencewire.api.Codec;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.FileReference;
 import io.fencewire.api.Key;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.app.admin.FilePort;
@@ -68,7 +68,9 @@ class DataBrowserTest {
                 JsonArray.of(
                     JsonObject.of("topic", "orders*", "keep", "512MiB", "keepFor", "90d"),
                     JsonObject.of("topic", "sensors/*", "keep", "64MiB", "keepFor", "7d")))
-            .set("gossip.latest", JsonArray.of(JsonObject.of("topic", "prices", "key", "sku")))));
+            .set(
+                "tables.definitions",
+                JsonArray.of(JsonObject.of("topic", "prices", "key", "sku")))));
   }
 
   @AfterEach
@@ -92,7 +94,7 @@ class DataBrowserTest {
         .read(
             "orders",
             "billing",
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             order -> order.id().number() % 500 == 0
                 ? Future.failedFuture("the card was declined")
                 : Future.succeededFuture());
@@ -151,7 +153,7 @@ class DataBrowserTest {
 
   @Test
   void aHubWhoseOnlyPeerHasNoFolderSaysNoReplica() {
-    Node till = await(Fencewire.start(vertx, options("till").set("gossip.folder", null)));
+    Node till = await(Fencewire.start(vertx, options("till").set("storage.directory", null)));
     await(till.network().connect(hub.address()));
     publish(hub, "orders", 1, DataBrowserTest::order);
     BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
@@ -214,7 +216,8 @@ class DataBrowserTest {
     await(doors.publish(open));
     hub.network()
         .topics(TopicPattern.of("doors.*"))
-        .read("audit", new Reading().setMaxAttempts(1), door -> Future.failedFuture("jammed"));
+        .read(
+            "audit", new ReaderOptions().setMaxAttempts(1), door -> Future.failedFuture("jammed"));
     await(doors.publish(Envelope.of(Buffer.buffer("close")).setTimeToLive(Duration.ofMillis(1))));
     BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
     awaitText("#topics tbody", "doors.north");
@@ -335,7 +338,7 @@ class DataBrowserTest {
         .read(
             "orders",
             "billing",
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             order -> isFixed.get() ? Future.succeededFuture() : Future.failedFuture("no paper"));
     BROWSER.open("http://me:" + TOKEN + "@127.0.0.1:" + port + "/", 1280, 900);
     BROWSER.value("void (window.confirm = () => true)");
@@ -391,7 +394,7 @@ class DataBrowserTest {
     return new FencewireOptions()
         .setName(name)
         .setListen("127.0.0.1", 0)
-        .set("gossip.folder", folder.resolve(name).toString());
+        .set("storage.directory", folder.resolve(name).toString());
   }
 
   private int openAdmin(AdminOptions options) {

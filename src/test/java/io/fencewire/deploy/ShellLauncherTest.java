@@ -70,7 +70,7 @@ class ShellLauncherTest {
   }
 
   private void awaitArchive() {
-    Patience.until(() -> launch("peers").contains(ARCHIVE), () -> launch("peers"));
+    Patience.until(() -> launch("status").contains(ARCHIVE), () -> launch("status"));
   }
 
   @Test
@@ -84,7 +84,7 @@ class ShellLauncherTest {
     awaitArchive();
 
     assertThat(launch("publish")).contains(C1);
-    assertThat(List.of(launch("run"), launch(), launch("--data", "peers")))
+    assertThat(List.of(launch("run"), launch(), launch("--data", "status")))
         .allSatisfy(line -> assertThat(line).contains(ARCHIVE).doesNotContain(C1));
   }
 
@@ -94,7 +94,7 @@ class ShellLauncherTest {
     awaitArchive();
     Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString(mode));
 
-    assertThat(launch("peers")).doesNotContain(ARCHIVE).endsWith("peers\n");
+    assertThat(launch("status")).doesNotContain(ARCHIVE).endsWith("status\n");
   }
 
   @ParameterizedTest
@@ -134,13 +134,13 @@ class ShellLauncherTest {
   void itWorksSilentlyWithoutACache() throws IOException {
     write(".cache", "no directory");
 
-    assertThat(launch("peers")).startsWith("-X").doesNotContain(ARCHIVE).endsWith("peers\n");
+    assertThat(launch("status")).startsWith("-X").doesNotContain(ARCHIVE).endsWith("status\n");
   }
 
   @Test
   void aWrongJavaHomeIsNamed() throws IOException {
     Files.delete(home.resolve("my jdk/bin/java"));
 
-    assertThat(launch("peers")).contains("my jdk/bin/java", "JAVA_HOME");
+    assertThat(launch("status")).contains("my jdk/bin/java", "JAVA_HOME");
   }
 }

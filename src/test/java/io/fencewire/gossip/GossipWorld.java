@@ -563,7 +563,7 @@ final class GossipWorld {
       }
     }
 
-    /** Restarts it with another {@code gossip.keep}. */
+    /** Restarts it with another {@code storage.maxBytes}. */
     void restart(long keepBytes) {
       this.keepBytes = keepBytes;
       restart();

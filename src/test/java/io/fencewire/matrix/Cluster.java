@@ -121,7 +121,7 @@ final class Cluster implements AutoCloseable {
   private JsonObject conf(int jvm) {
     return new JsonObject()
         .put("node", NODE)
-        .put("roles", roles(jvm))
+        .put("components", roles(jvm))
         .put("key", folder.resolve("node.key").toString())
         .put(
             "listen",
@@ -132,14 +132,14 @@ final class Cluster implements AutoCloseable {
         // Shorter than the interval of the messages, which would replace the pings that are
         // watched.
         .put("heartbeat", new JsonObject().put("interval", "400ms"))
-        .put("refresh", new JsonObject().put("interval", "1h"))
-        .put("server", new JsonObject().put("attempts", 10_000).put("pending", 1_000))
+        .put("server", new JsonObject().put("attempts", 10_000).put("maxHandshakes", 1_000))
         .put(
             "peers",
             new JsonObject()
-                .put("dialled", INBOUND / 2)
+                .put("rotationInterval", "1h")
+                .put("outbound", INBOUND / 2)
                 .put("inbound", INBOUND)
-                .put("book", "")
+                .put("addressBook", "")
                 .put("bootstrap", new JsonArray(bootstrap)));
   }
 

@@ -39,7 +39,7 @@ class NetworkOptionsTest {
 
   @Test
   void theNetworksOfSnarkOsAreKnown() {
-    NodeOptions options = options("{'profile':'aleo-canary'}");
+    NodeOptions options = options("{'protocol':'aleo-canary'}");
     AleoNetwork canary = AleoNetwork.CANARY;
     assertThat(options.server().profile())
         .isEqualTo(new NetworkParameters(
@@ -50,19 +50,19 @@ class NetworkOptionsTest {
             canary.firstBlock()));
     assertThat(options.server().nodeType()).isEqualTo(NodeType.CLIENT);
     assertThat(options.keys()).isEqualTo(AleoKeyFormat.FORM);
-    NodeOptions prover = options("{'profile':'aleo-mainnet','nodeType':'prover'}");
+    NodeOptions prover = options("{'protocol':'aleo-mainnet','nodeType':'prover'}");
     assertThat(prover.server().nodeType()).isEqualTo(NodeType.PROVER);
     assertThat(prover.server().profile().genesis()).isEqualTo(AleoNetwork.MAINNET.genesis());
   }
 
   @Test
   void theMessageVersionIsWhatSnarkOsAnnouncesUnlessTheOperatorSaysOtherwise() {
-    assertThat(version("{'profile':'aleo-mainnet'}")).isEqualTo(33);
-    assertThat(version("{'profile':'aleo-testnet','messageVersion':34}")).isEqualTo(34);
+    assertThat(version("{'protocol':'aleo-mainnet'}")).isEqualTo(33);
+    assertThat(version("{'protocol':'aleo-testnet','messageVersion':34}")).isEqualTo(34);
     String block = "01" + HASH + "00".repeat(32) + AleoNetwork.TESTNET.genesis();
-    assertThat(version("{'profile':'aleo-devnet','genesis':'" + block + "'}")).isEqualTo(34);
+    assertThat(version("{'protocol':'aleo-devnet','genesis':'" + block + "'}")).isEqualTo(34);
     assertThat(version("{}")).isEqualTo(17);
-    assertRefused("{'profile':'aleo-testnet','messageVersion':35}", "33 to 34");
+    assertRefused("{'protocol':'aleo-testnet','messageVersion':35}", "33 to 34");
     assertRefused("{'messageVersion':34}", "it has no effect unless network.protocol is one of");
   }
 
@@ -80,30 +80,30 @@ class NetworkOptionsTest {
     Files.writeString(digits, "\ufeff" + lines, StandardCharsets.UTF_16LE);
     for (String genesis : new String[] {block, "0x" + block, file.toString(), digits.toString()}) {
       NetworkParameters profile = options(
-              "{'profile':'aleo-devnet','genesis':'" + genesis.replace("\\", "\\\\") + "'}")
+              "{'protocol':'aleo-devnet','genesis':'" + genesis.replace("\\", "\\\\") + "'}")
           .server()
           .profile();
       assertThat(profile.genesis()).isEqualTo(AleoNetwork.TESTNET.genesis());
       assertThat(profile.firstBlock()).hasToString(HASH);
     }
     String header = AleoNetwork.TESTNET.genesis().toString();
-    assertThat(options("{'profile':'aleo-devnet','nodeType':'prover','genesis':'" + header + "'}")
+    assertThat(options("{'protocol':'aleo-devnet','nodeType':'prover','genesis':'" + header + "'}")
             .server()
             .profile()
             .firstBlock())
         .isNull();
     assertRefused(
-        "{'profile':'aleo-devnet','genesis':'" + header + "'}",
+        "{'protocol':'aleo-devnet','genesis':'" + header + "'}",
         "is wrong: this is only the header, and a client also needs the hash of the genesis block");
   }
 
   @Test
   void theTransportIsPlainEverywhere() {
-    String everywhere = "{'listen':{'host':'0.0.0.0'},'network':{'profile':'aleo-testnet'}}";
+    String everywhere = "{'listen':{'host':'0.0.0.0'},'network':{'protocol':'aleo-testnet'}}";
     assertThat(NodeOptions.fromJson(json(everywhere)).server().transport())
         .isEqualTo(Transport.PLAIN);
     assertThatThrownBy(() -> NodeOptions.fromJson(
-            json("{'listen':{'transport':'tls'},'network':{'profile':'aleo-testnet'}}")))
+            json("{'listen':{'transport':'tls'},'network':{'protocol':'aleo-testnet'}}")))
         .hasMessage("listen.transport = tls is wrong: with network.protocol = aleo-testnet it must"
             + " be plain, because snarkOS peers do not support TLS");
   }
@@ -111,7 +111,7 @@ class NetworkOptionsTest {
   @Test
   void oneLoopCountsAllDials() {
     assertThatThrownBy(() -> NodeOptions.fromJson(
-            json("{'server':{'loops':2},'network':{'profile':'aleo-testnet'}}")))
+            json("{'server':{'loops':2},'network':{'protocol':'aleo-testnet'}}")))
         .hasMessageStartingWith(
             "server.loops = 2 is wrong: with network.protocol = aleo-testnet it");
   }
@@ -120,15 +120,15 @@ class NetworkOptionsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{'profile':'aleo'}                       | network.profile = aleo is wrong: one of [private, aleo-mainnet, aleo-testnet, aleo-canary, aleo-devnet]",
-        "{'profile':'aleo-testnet','name':'mine'} | network.name = mine is wrong: it has no effect with network.protocol = aleo-testnet",
-        "{'profile':'aleo-testnet','genesis':'x'} | network.genesis = x is wrong: only network.protocol = aleo-devnet has it, aleo-testnet is known",
+        "{'protocol':'aleo'}                       | network.protocol = aleo is wrong: one of [fencewire, aleo-mainnet, aleo-testnet, aleo-canary, aleo-devnet]",
+        "{'protocol':'aleo-testnet','name':'mine'} | network.name = mine is wrong: it has no effect with network.protocol = aleo-testnet",
+        "{'protocol':'aleo-testnet','genesis':'x'} | network.genesis = x is wrong: only network.protocol = aleo-devnet has it, aleo-testnet is known",
         "{'genesis':'x'}                          | network.genesis = x is wrong: only network.protocol = aleo-devnet has it",
         "{'nodeType':'prover'}                    | network.nodeType = prover is wrong: it has no effect unless",
-        "{'profile':'aleo-mainnet','nodeType':'validator'} | network.nodeType = validator is wrong: one of [client, prover]",
-        "{'profile':'aleo-devnet'}                | network.genesis = \"\" is wrong: give a file with the devnet's genesis block, or its first 345 bytes in hexadecimal: none was given",
-        "{'profile':'aleo-devnet','genesis':'/no/such'} | network.genesis = /no/such is wrong: give a file with the devnet's genesis block",
-        "{'profile':'aleo-devnet','genesis':'00ff'}     | in hexadecimal: a genesis block has at least 345 bytes, and its header alone has 280, not 2",
+        "{'protocol':'aleo-mainnet','nodeType':'validator'} | network.nodeType = validator is wrong: one of [client, prover]",
+        "{'protocol':'aleo-devnet'}                | network.genesis = \"\" is wrong: give a file with the devnet's genesis block, or its first 345 bytes in hexadecimal: none was given",
+        "{'protocol':'aleo-devnet','genesis':'/no/such'} | network.genesis = /no/such is wrong: give a file with the devnet's genesis block",
+        "{'protocol':'aleo-devnet','genesis':'00ff'}     | in hexadecimal: a genesis block has at least 345 bytes, and its header alone has 280, not 2",
       })
   void whatIsWrongIsNamed(String network, String message) {
     assertRefused(network, message);

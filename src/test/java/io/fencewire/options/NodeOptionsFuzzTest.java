@@ -62,7 +62,7 @@ class NodeOptionsFuzzTest {
         "0" + Files.readString(Path.of("deploy/node.json")),
         "0{}",
         "0" + NodeOptionsFuzzTest.printed(),
-        "0{\"server\":{\"silence\":\"2m\",\"queue\":\"1MiB\"}}",
+        "0{\"server\":{\"idleTimeout\":\"2m\",\"queue\":\"1MiB\"}}",
         "0{\"peers.inbound\":1}",
         "0{\"peers\":1}");
     Stream<byte[]> keys = Stream.iterate(0, i -> i + 1)

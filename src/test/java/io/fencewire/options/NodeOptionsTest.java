@@ -68,7 +68,7 @@ class NodeOptionsTest {
   @Test
   void durationsAndSizesAreReadAsPeopleWriteThem() {
     NodeOptions options = NodeOptions.fromJson(
-        new JsonObject("{'server':{'silence':'2m','queue':'1MiB'}}".replace('\'', '"')));
+        new JsonObject("{'server':{'idleTimeout':'2m','queue':'1MiB'}}".replace('\'', '"')));
 
     assertThat(options.server().times().silence()).isEqualTo(Duration.ofMinutes(2));
     assertThat(options.server().queues().outboundBytes()).isEqualTo(1024 * 1024);
@@ -79,7 +79,8 @@ class NodeOptionsTest {
     assertThat(NodeOptions.fromJson(new JsonObject()).reach()).isEqualTo(ReachOptions.DEFAULT);
     for (String none : new String[] {"0", "'0'", "'0B'"}) {
       assertThat(NodeOptions.fromJson(
-                  json("{'reach':{'ask':'off','pass':" + none + ",'card':'addresses'}}"))
+                  json("{'discovery':{'scope':'off','advertise':'addresses'},'relay':{'rateLimit':"
+                      + none + "}}"))
               .reach())
           .isEqualTo(new ReachOptions(ReachOptions.Ask.OFF, 0, ReachOptions.Tells.ADDRESSES));
     }
@@ -88,7 +89,7 @@ class NodeOptionsTest {
   @Test
   void aNumberMayStandInQuotesAsTemplatesWriteIt() {
     NodeOptions options =
-        NodeOptions.fromJson(json("{'peers':{'dialled':'5','trustedOnly':'false'}}"));
+        NodeOptions.fromJson(json("{'peers':{'outbound':'5','trustedOnly':'false'}}"));
 
     assertThat(options.refresh().dialled()).isEqualTo(5);
   }
@@ -114,8 +115,9 @@ class NodeOptionsTest {
   @Test
   void trustedPeersMayBeNamedWithTheirIdentity() {
     String identity = "0a".repeat(32);
-    NodeOptions options = NodeOptions.fromJson(json("{'peers':{'admit':'listed','listed':'l.txt',"
-        + "'trusted':['127.0.0.1:1','" + identity + "@127.0.0.1:2']}}"));
+    NodeOptions options =
+        NodeOptions.fromJson(json("{'peers':{'admit':'listed','allowlist':'l.txt',"
+            + "'trusted':['127.0.0.1:1','" + identity + "@127.0.0.1:2']}}"));
 
     ListenAddress named = new ListenAddress("127.0.0.1", 2);
     assertThat(options.refresh().trusted())
@@ -134,7 +136,7 @@ class NodeOptionsTest {
         "{'peer':{'max':3}}              | peer = {\"max\":3} is wrong: there is no such key",
         "{'peers':{'inbound':'three'}}   | peers.inbound = three is wrong: a whole number from 0 to",
         "{'peers':{'inbound':-1}}        | peers.inbound = -1 is wrong: a whole number from 0 to 10000",
-        "{'peers':{'dialled':1001}}      | peers.dialled = 1001 is wrong: a whole number from 0 to 1000",
+        "{'peers':{'outbound':1001}}      | peers.outbound = 1001 is wrong: a whole number from 0 to 1000",
         "{'peers':{'bootstrap':['x']}}   | peers.bootstrap = [\"x\"] is wrong: a list of addresses",
         "{'peers':{'trusted':['a b:1']}}  | peers.trusted = [\"a b:1\"] is wrong: a list of addresses",
         "{'peers':{'trusted':['::1']}}   | peers.trusted = [\"::1\"] is wrong: a list of addresses",
@@ -143,7 +145,7 @@ class NodeOptionsTest {
         "{'key':'a\\u0000b'}             | key = 'a\\u0000b' is wrong: the name of a file; it has U+0000 (NULL)",
         "{'key':'new.key\\r'}             | key = 'new.key\\u000d' is wrong: the name of a file; it has U+000D",
         "{'key':'\\'new.key\\''}           | is wrong: the name of a file; it has quotes around it",
-        "{'peers':{'listed':'l.txt '}}    | peers.listed = 'l.txt ' is wrong: the name of a file",
+        "{'peers':{'allowlist':'l.txt '}}    | peers.allowlist = 'l.txt ' is wrong: the name of a file",
         "{'peers':{'inbound':'１x'}}       | a whole number from 0 to 10000; it has U+FF11 (FULLWIDTH",
         "{'peers ':{}}                    | '''peers '' = {} is wrong: there is no such key; known are'",
         "{'peers\\u200b':{}}              | ; it has U+200B (ZERO WIDTH SPACE)",
@@ -153,8 +155,8 @@ class NodeOptionsTest {
         "{'server':{'queue':'64M'}}       | server.queue = 64M is wrong: a size from 1B to below 2 GiB, such",
         "{'key':' '}                     | is wrong: the name of a file",
         "{'key':''}                      | is wrong: the name of a file",
-        "{'peers':{'book':'\\ud800'}}     | peers.book = \ud800 is wrong: the name of a file",
-        "{'server':{'stall':'9999h'}}    | server.stall = 9999h is wrong: a duration from 1ms to",
+        "{'peers':{'addressBook':'\\ud800'}}     | peers.addressBook = \ud800 is wrong: the name of a file",
+        "{'server':{'writeTimeout':'9999h'}}    | server.writeTimeout = 9999h is wrong: a duration from 1ms to",
         "{'peers':7}                     | peers = 7 is wrong: this is a group",
         "{'heartbeat':{'interval':20}}   | heartbeat.interval = 20 is wrong: a duration",
         "{'heartbeat':{'interval':'0s'}} | heartbeat.interval = 0s is wrong: a duration",
@@ -164,7 +166,7 @@ class NodeOptionsTest {
         "{'listen':{'transport':'ssl'}}  | listen.transport = ssl is wrong: one of [tls, plain]",
         "{'peers':{'admit':'some'}}      | peers.admit = some is wrong: one of [anyone, listed]",
         "{'peers':{'admit':'listed'}}    | peers.admit = listed needs peers.allowlist",
-        "{'peers':{'listed':'x'}}        | peers.allowlist = x has no effect unless peers.admit",
+        "{'peers':{'allowlist':'x'}}        | peers.allowlist = x has no effect unless peers.admit",
         "{'peers':{'trusted':['a@1']}}   | peers.trusted = [\"a@1\"] is wrong: a list of addresses",
         "{'peers':{'trustedOnly':1}}     | peers.trustedOnly = 1 is wrong: true or false",
         "{'peers':{'trustedOnly':true}}  | peers.trustedOnly = true needs peers.trusted",
@@ -173,9 +175,9 @@ class NodeOptionsTest {
         "{'admin':{'enabled':1}}         | admin.enabled = 1 is wrong: true or false",
         "{'admin':{'port':-1}}           | admin.port = -1 is wrong: a whole number from 0 to 65535",
         "{'admin':{'names':['a b']}}     | admin.names = [\"a b\"] is wrong: a list of host names",
-        "{'reach':{'ask':'everybody'}}   | reach.ask = everybody is wrong: one of [network, peers, off]",
-        "{'reach':{'pass':-1}}           | reach.pass = -1 is wrong: a size from 0B to below 2 GiB",
-        "{'reach':{'card':'no'}}         | reach.card = no is wrong: one of [peers, addresses]",
+        "{'discovery':{'scope':'everybody'}}   | discovery.scope = everybody is wrong: one of [network, peers, off]",
+        "{'relay':{'rateLimit':-1}}           | relay.rateLimit = -1 is wrong: a size from 0B to below 2 GiB",
+        "{'discovery':{'advertise':'no'}}         | discovery.advertise = no is wrong: one of [peers, addresses]",
         "{'listen':{'port':70000}}       | listen.port = 70000 is wrong: a whole number",
       })
   void whatIsWrongIsNamedWithItsValueAndWhatWouldBeRight(String json, String message) {

@@ -21,9 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StorageKeysTest {
-  private static NodeSettings gossip(String key, Object value) {
-    return NodeSettings.read(
-        JsonObject.of("gossip", JsonObject.of("folder", "messages", key, value)));
+  private static NodeSettings read(String key, Object value) {
+    String[] path = key.split("\\.", -1);
+    return NodeSettings.read(JsonObject.of(
+        "storage", JsonObject.of("directory", "messages"), path[0], JsonObject.of(path[1], value)));
   }
 
   private static String json(String singleQuoted) {
@@ -40,8 +41,9 @@ class StorageKeysTest {
             "FENCEWIRE_STORAGE_DIRECTORY", "messages",
             "FENCEWIRE_GOSSIP_RETENTION", retention,
             "FENCEWIRE_TABLES_DEFINITIONS", latest));
-    JsonObject file = new JsonObject("{\"gossip\": {\"folder\": \"m\", \"retention\": " + retention
-        + ", \"latest\": " + latest + "}}");
+    JsonObject file =
+        new JsonObject("{\"storage\": {\"directory\": \"m\"}, \"gossip\": {\"retention\": "
+            + retention + "}, \"tables\": {\"definitions\": " + latest + "}}");
     FencewireOptions program = new FencewireOptions()
         .set(
             "gossip.retention",
@@ -58,8 +60,8 @@ class StorageKeysTest {
 
   @Test
   void aRefusingRuleIsWrittenAsItWasRead() {
-    JsonObject written = gossip(
-            "retention",
+    JsonObject written = read(
+            "gossip.retention",
             json("[{'topic': 'a', 'keep': '2MiB', 'whenFull': 'refuse', 'keepPerAuthor': '1MiB',"
                 + " 'readers': [{'name': 'audit'}, {'name': 'billing', 'node': 'office'}]}]"))
         .toJson();
@@ -96,12 +98,12 @@ class StorageKeysTest {
 
   @Test
   void aRuleHasTheGeneralAgeLimitUnlessItNamesOne() {
-    JsonObject file = gossip(
-            "retention",
+    JsonObject file = read(
+            "gossip.retention",
             json("[{'topic': 'a', 'keep': '1MiB'}, {'topic': 'ab*', 'keep': '1MiB', 'keepFor': ''},"
                 + " {'topic': 'ac', 'keep': '1MiB', 'keepFor': '2h'}]"))
-        .toJson();
-    file.getJsonObject("gossip").put("keepFor", "1h");
+        .toJson(NodeSettings.Names.NEW);
+    file.getJsonObject("storage").put("maxAge", "1h");
     JournalOptions options = NodeOptions.fromJson(file).journal();
 
     assertThat(List.of("a", "ab", "abz", "ac"))
@@ -116,36 +118,36 @@ class StorageKeysTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "retention | [{'topic':'a','keep':'1MiB'},{'topic':'a','keep':'1MiB'}] | in entry 2, .*a.* overlaps",
-        "retention | [{'topic':'a.b','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps .a.b",
-        "retention | [{'topic':'*','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps",
-        "retention | [{'topic':'*.eu','keep':'1MiB'}] | may only end the topic",
-        "retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but storage.maxBytes is 1GiB",
-        "retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but storage.maxBytes is",
-        "retention | [{'topic':'a','keep':'1MiB','keepfor':'1d'}] | no field .keepfor.; known are .*keepFor",
-        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse'}] | readers is missing",
-        "retention | [{'topic':'a','keep':'1MiB','whenFull':'block'}] | whenFull = .block. is wrong",
-        "retention | [{'topic':'a','keep':'1MiB','readers':[]}] | need .whenFull",
-        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','readers':['b']}] | readers = .* is wrong",
-        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','keepPerAuthor':'2MiB'}] | more than keep",
-        "retention | [{'topic':'a','keepFor':'1d'}] | keep is missing",
-        "retention | [{'topic':'a','keep':'1G'}] | keep = .1G. is wrong.*GiB",
-        "retention | [{'topic':'a','keep':'1KiB'}] | at least 1MiB",
-        "retention | [{'topic':'a','keep':'1MiB','keepFor':30}] | keepFor = .30. is wrong",
-        "retention | [{'topic':'','keep':'1MiB'}] | topic = .. is wrong",
-        "retention | ['prices'] | entry 1 is not a JSON object",
-        "retention | [{topic:a}] | not valid JSON; in a shell",
-        "retention | null | not a JSON object",
-        "latest | [{'topic':'a'}] | key is missing",
-        "latest | [{'topic':'a*','key':'k'}] | no prefix",
-        "latest | [{'topic':'a','key':'k','removed':true}] | removed = .true. is wrong: the name of",
-        "latest | [{'topic':'a','key':'k','removed':'k'}] | the same field",
-        "latest | [{'topic':'a','key':'k'},{'topic':'a','key':'j'}] | table of this name already"
+        "gossip.retention | [{'topic':'a','keep':'1MiB'},{'topic':'a','keep':'1MiB'}] | in entry 2, .*a.* overlaps",
+        "gossip.retention | [{'topic':'a.b','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps .a.b",
+        "gossip.retention | [{'topic':'*','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps",
+        "gossip.retention | [{'topic':'*.eu','keep':'1MiB'}] | may only end the topic",
+        "gossip.retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but storage.maxBytes is 1GiB",
+        "gossip.retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but storage.maxBytes is",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','keepfor':'1d'}] | no field .keepfor.; known are .*keepFor",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse'}] | readers is missing",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','whenFull':'block'}] | whenFull = .block. is wrong",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','readers':[]}] | need .whenFull",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','readers':['b']}] | readers = .* is wrong",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','keepPerAuthor':'2MiB'}] | more than keep",
+        "gossip.retention | [{'topic':'a','keepFor':'1d'}] | keep is missing",
+        "gossip.retention | [{'topic':'a','keep':'1G'}] | keep = .1G. is wrong.*GiB",
+        "gossip.retention | [{'topic':'a','keep':'1KiB'}] | at least 1MiB",
+        "gossip.retention | [{'topic':'a','keep':'1MiB','keepFor':30}] | keepFor = .30. is wrong",
+        "gossip.retention | [{'topic':'','keep':'1MiB'}] | topic = .. is wrong",
+        "gossip.retention | ['prices'] | entry 1 is not a JSON object",
+        "gossip.retention | [{topic:a}] | not valid JSON; in a shell",
+        "gossip.retention | null | not a JSON object",
+        "tables.definitions | [{'topic':'a'}] | key is missing",
+        "tables.definitions | [{'topic':'a*','key':'k'}] | no prefix",
+        "tables.definitions | [{'topic':'a','key':'k','removed':true}] | removed = .true. is wrong: the name of",
+        "tables.definitions | [{'topic':'a','key':'k','removed':'k'}] | the same field",
+        "tables.definitions | [{'topic':'a','key':'k'},{'topic':'a','key':'j'}] | table of this name already"
       })
   void anErrorNamesTheKeyAndTheCause(String key, String value, String cause) {
-    assertThatThrownBy(() -> NodeOptions.of(gossip(key, json(value))))
+    assertThatThrownBy(() -> NodeOptions.of(read(key, json(value))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("gossip." + key + " = ")
+        .hasMessageStartingWith(key + " = ")
         .hasMessageFindingMatch(cause);
   }
 
@@ -158,7 +160,7 @@ class StorageKeysTest {
     JsonArray many = new JsonArray(IntStream.rangeClosed(0, StorageKeys.RULES_MAX)
         .mapToObj(i -> JsonObject.of("topic", "t" + i, "keep", "1MiB"))
         .toList());
-    assertThatThrownBy(() -> gossip("retention", many))
+    assertThatThrownBy(() -> read("gossip.retention", many))
         .hasMessageContaining("33 entries, and the limit is 32");
   }
 
@@ -174,7 +176,7 @@ class StorageKeysTest {
   void aLikelySlipIsAWarning(String topic, String keepFor, String warning) {
     JsonArray rules =
         JsonArray.of(JsonObject.of("topic", topic, "keep", "1MiB", "keepFor", keepFor));
-    assertThat(gossip("retention", rules).warnings())
+    assertThat(read("gossip.retention", rules).warnings())
         .singleElement()
         .asString()
         .contains("gossip.retention", warning);

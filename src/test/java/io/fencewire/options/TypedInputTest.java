@@ -15,35 +15,44 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sizes, durations and paths as people type them. */
 class TypedInputTest {
-  private static NodeSettings gossip(String key, Object value) {
-    return NodeSettings.read(JsonObject.of("gossip", JsonObject.of(key, value)));
+  private static NodeSettings read(String key, Object value) {
+    String[] path = key.split("\\.", -1);
+    return NodeSettings.read(JsonObject.of(path[0], JsonObject.of(path[1], value)));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "keep, 1GB, 1000000000", "keep, 500 mb, 500000000", "keep, 1Gi, 1GiB", "keep, 1.5GiB, 1536MiB",
-    "keep, 2\u00a0GiB, 2GiB", "keep, 1gib, 1GiB", "tables, 64Mi, 64MiB", "keepFor, 1.5h, 90m",
-    "keepFor, 1w, 7d", "keepFor, P2W, 14d", "keepFor, 30 days, 30d", "keepFor, 1h30m, 90m",
-    "keepFor, 6M, 6m", "validate, PT30S, 30s", "validate, .5s, 500ms", "validate, 1 min 5 sec, 65s"
+    "storage.maxBytes, 1GB, 1000000000", "storage.maxBytes, 500 mb, 500000000",
+        "storage.maxBytes, 1Gi, 1GiB", "storage.maxBytes, 1.5GiB, 1536MiB",
+    "storage.maxBytes, 2\u00a0GiB, 2GiB", "storage.maxBytes, 1gib, 1GiB",
+        "tables.maxBytes, 64Mi, 64MiB", "storage.maxAge, 1.5h, 90m",
+    "storage.maxAge, 1w, 7d", "storage.maxAge, P2W, 14d", "storage.maxAge, 30 days, 30d",
+        "storage.maxAge, 1h30m, 90m",
+    "storage.maxAge, 6M, 6m", "gossip.validationTimeout, PT30S, 30s",
+        "gossip.validationTimeout, .5s, 500ms", "gossip.validationTimeout, 1 min 5 sec, 65s"
   })
   void anUnambiguousValueEqualsItsPlainForm(String key, String typed, String plain) {
-    assertThat(gossip(key, typed).toJson()).isEqualTo(gossip(key, plain).toJson());
+    assertThat(read(key, typed).toJson()).isEqualTo(read(key, plain).toJson());
   }
 
   @ParameterizedTest
   @CsvSource({
-    "keep, 1G, write 1GB or 1GiB", "keep, 100Mb, bits", "keep, '1,5GB', comma",
-    "keep, 999999999999TiB, too large", "keepFor, 6mo, months", "keepFor, 1.5M, months",
-    "keepFor, P6M, months", "keepFor, 30, unit is missing", "keepFor, 1m1h, largest unit first",
-    "validate, 1.5ms, whole milliseconds", "validate, PT-5S, a duration"
+    "storage.maxBytes, 1G, write 1GB or 1GiB", "storage.maxBytes, 100Mb, bits",
+        "storage.maxBytes, '1,5GB', comma",
+    "storage.maxBytes, 999999999999TiB, too large", "storage.maxAge, 6mo, months",
+        "storage.maxAge, 1.5M, months",
+    "storage.maxAge, P6M, months", "storage.maxAge, 30, unit is missing",
+        "storage.maxAge, 1m1h, largest unit first",
+    "gossip.validationTimeout, 1.5ms, whole milliseconds",
+        "gossip.validationTimeout, PT-5S, a duration"
   })
   void aRefusalNamesItsCause(String key, String typed, String cause) {
-    assertThatThrownBy(() -> gossip(key, typed)).hasMessageContainingAll(key, typed, cause);
+    assertThatThrownBy(() -> read(key, typed)).hasMessageContainingAll(key, typed, cause);
   }
 
   @Test
   void aRefusedSizeSuggestsValidOnes() {
-    assertThatThrownBy(() -> gossip("journal", "256KiB"))
+    assertThatThrownBy(() -> read("cache.maxBytes", "256KiB"))
         .hasMessageContaining("from 1MiB to below 2 GiB, such as 2MiB or 64MiB");
   }
 
@@ -51,9 +60,9 @@ class TypedInputTest {
   void aTildeIsTheHomeDirectory() {
     Path expanded = Path.of(System.getProperty("user.home"), "m");
 
-    assertThat(NodeSettings.read(new JsonObject(), Map.of("FENCEWIRE_GOSSIP_FOLDER", "~/m"))
+    assertThat(NodeSettings.read(new JsonObject(), Map.of("FENCEWIRE_STORAGE_DIRECTORY", "~/m"))
             .toJson())
-        .isEqualTo(gossip("folder", expanded.toString()).toJson());
+        .isEqualTo(read("storage.directory", expanded.toString()).toJson());
   }
 
   @Test
@@ -68,19 +77,20 @@ class TypedInputTest {
 
   @Test
   void aMisleadingValueGetsAWarning() {
-    assertThat(gossip("keepFor", "6M").warnings())
+    assertThat(read("storage.maxAge", "6M").warnings())
         .singleElement()
         .asString()
-        .startsWith("gossip.keepFor = 6M: M means minutes");
-    assertThat(gossip("folder", "$HOME/m").warnings())
+        .startsWith("storage.maxAge = 6M: M means minutes");
+    assertThat(read("storage.directory", "$HOME/m").warnings())
         .singleElement()
         .asString()
         .contains("not expanded");
-    assertThat(gossip("keepFor", "6m").warnings()).isEmpty();
+    assertThat(read("storage.maxAge", "6m").warnings()).isEmpty();
   }
 
   @Test
   void aSizeMayBeAnyWholeJsonNumber() {
-    assertThat(gossip("tables", 1e9).toJson()).isEqualTo(gossip("tables", "1GB").toJson());
+    assertThat(read("tables.maxBytes", 1e9).toJson())
+        .isEqualTo(read("tables.maxBytes", "1GB").toJson());
   }
 }

@@ -4,7 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ public final class DeadLetters {
     PeerNetwork.Subscription reader = await(network.read(
         "invoices",
         "printer",
-        new Reading().setMaxAttempts(1),
+        new ReaderOptions().setMaxAttempts(1),
         invoice -> Future.failedFuture("no paper")));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (await(network.reader("invoices", "printer").deadLetters()).isEmpty()) {

@@ -44,7 +44,7 @@ class JournalTest {
       }
     }
     FencewireOptions options =
-        new FencewireOptions().setNetwork("released").set("gossip.folder", folder.toString());
+        new FencewireOptions().setNetwork("released").set("storage.directory", folder.toString());
     return await(Fencewire.start(vertx, options)).network();
   }
 

@@ -34,7 +34,7 @@ class ReaderFilesTest {
         Files.copy(file, folder.resolve(file.getFileName()));
       }
     }
-    FencewireOptions options = new FencewireOptions().set("gossip.folder", folder.toString());
+    FencewireOptions options = new FencewireOptions().set("storage.directory", folder.toString());
     PeerNetwork network = await(Fencewire.start(vertx, options)).network();
 
     assertThat(await(network.skipped("orders", "billing")))

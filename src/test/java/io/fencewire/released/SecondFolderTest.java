@@ -52,7 +52,7 @@ class SecondFolderTest {
     }
     FencewireOptions options = new FencewireOptions()
         .setNetwork("released")
-        .set("gossip.folder", folder.toString())
+        .set("storage.directory", folder.toString())
         .set("gossip.retention", retention);
     return await(Fencewire.start(vertx, options)).network();
   }

@@ -79,12 +79,12 @@ class ThirdFolderTest {
     return start(new FencewireOptions()
         .setKeyFile(path("node.key"))
         .set("network.folder", path("network"))
-        .set("gossip.folder", path("messages")));
+        .set("storage.directory", path("messages")));
   }
 
   private Node start(FencewireOptions options) {
     return await(
-        Fencewire.start(vertx, options.set("peers.dialled", 0).set("gossip.linger", "1s")));
+        Fencewire.start(vertx, options.set("peers.outbound", 0).set("gossip.linger", "1s")));
   }
 
   /** An empty node joins by the invitation. Alone, a member waits long before it is caught up. */

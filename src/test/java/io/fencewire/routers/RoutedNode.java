@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
-import io.fencewire.api.Asking;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PeerStream;
 import io.fencewire.app.admin.AdminVerticle;
@@ -343,8 +343,9 @@ public final class RoutedNode {
     JsonArray ends = new JsonArray();
     long[] next = {command.getLong("first")};
     long until = next[0] + command.getLong("count");
-    Asking asking =
-        new Asking().setPatience(WORK_PATIENCE).setRepeatable(command.getBoolean("again"));
+    PeerRequestOptions asking = new PeerRequestOptions()
+        .setTimeout(WORK_PATIENCE)
+        .setIdempotent(command.getBoolean("again"));
     List<Future<?>> lanes = new ArrayList<>();
     for (int i = 0; i < JOB_LANES; i++) {
       Promise<Void> over = Promise.promise();
@@ -354,7 +355,8 @@ public final class RoutedNode {
     return Future.all(lanes).map(done -> new JsonObject().put("ends", ends));
   }
 
-  private void job(long[] next, long until, Asking asking, JsonArray ends, Promise<Void> over) {
+  private void job(
+      long[] next, long until, PeerRequestOptions asking, JsonArray ends, Promise<Void> over) {
     if (next[0] == until) {
       over.complete();
       return;

@@ -38,7 +38,7 @@ public final class Routers {
     return switch (what) {
       case "pairs" -> {
         boolean usual = in(Map.of(), site -> new Pairs().run(site));
-        boolean withFewPeers = in(Map.of("peers.dialled", 2), site -> new Pairs().run(site));
+        boolean withFewPeers = in(Map.of("peers.outbound", 2), site -> new Pairs().run(site));
         yield usual && withFewPeers;
       }
       case "quiet" -> quiet(size);
@@ -51,7 +51,7 @@ public final class Routers {
         in(Map.of(), place -> !place.kind().isDialable(), site -> new Workers(site).run(size));
       case "transfer" ->
         in(
-            Map.of("reach.pass", Transfer.PASS + "B", "heartbeat.interval", "1s"),
+            Map.of("relay.rateLimit", Transfer.PASS + "B", "heartbeat.interval", "1s"),
             place -> place.kind().isDialable(),
             site -> new Transfer(site).run(size << 20));
       case "paths" -> inTwoSites(false, sites -> new PathTable(sites).run());
@@ -78,7 +78,7 @@ public final class Routers {
   private <T> T in(
       Map<String, Object> settings, Predicate<Place> isMeasured, Function<Site, T> scenario) {
     Map<String, Object> all = new HashMap<>(settings);
-    all.put("peers.book", "");
+    all.put("peers.addressBook", "");
     try (Site site = new Site(places, folder, all, isMeasured)) {
       System.out.println("\n" + places.size() + " nodes"
           + (settings.isEmpty() ? "" : " with " + settings) + "; peers of each: " + site.counts());
@@ -87,15 +87,15 @@ public final class Routers {
   }
 
   private boolean quiet(long seconds) {
-    Map<String, Object> steady = Map.of("refresh.interval", "1h", "heartbeat.jitter", 0);
+    Map<String, Object> steady = Map.of("peers.rotationInterval", "1h", "heartbeat.jitter", 0);
     Map<String, Object> off = new HashMap<>(steady);
-    off.put("reach.ask", "off");
+    off.put("discovery.scope", "off");
     Silence silence = in(steady, site -> new Silence(site, seconds));
     Silence without = in(off, site -> new Silence(site, seconds));
     Report report = new Report();
     report.check("no node looks for another", silence.messages() == 0);
     report.check(
-        "at most 1 % more bytes than with reach.ask = off",
+        "at most 1 % more bytes than with discovery.scope = off",
         silence.bytes() <= 1.01 * without.bytes());
     return report.holds();
   }

@@ -114,7 +114,7 @@ class AlertsTest {
         .put("node", node)
         .put("key", key.toString())
         .put("listen", new JsonObject().put("port", 0))
-        .put("peers", new JsonObject().put("book", ""))
+        .put("peers", new JsonObject().put("addressBook", ""))
         .put("heartbeat", new JsonObject().put("interval", "1s"))
         .put("admin", new JsonObject().put("enabled", true).put("port", 0));
   }

@@ -1,9 +1,9 @@
 package io.fencewire.sim;
 
-import io.fencewire.api.Asking;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
+import io.fencewire.api.PeerRequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -113,7 +113,8 @@ public final class DrainSchedule implements Schedule {
         PeerNetwork network = PeerNetwork.of(caller.jvm.vertx(), caller.node);
         for (int i = 0; i < jobs; i++) {
           network
-              .request(TOPIC, Buffer.buffer("last " + i), new Asking().setPatience(TIMEOUT))
+              .request(
+                  TOPIC, Buffer.buffer("last " + i), new PeerRequestOptions().setTimeout(TIMEOUT))
               .onFailure(problem -> world.fail("W4", "a job has failed: " + problem));
         }
         world.after(
@@ -147,7 +148,7 @@ public final class DrainSchedule implements Schedule {
       String job = "job " + ++asked;
       open++;
       network
-          .request(TOPIC, Buffer.buffer(job), new Asking().setPatience(TIMEOUT))
+          .request(TOPIC, Buffer.buffer(job), new PeerRequestOptions().setTimeout(TIMEOUT))
           .onComplete(end -> {
             open--;
             if (end.failed() || !end.result().toString().equals(job)) {

@@ -3,9 +3,9 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
-import io.fencewire.api.Asking;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.sim.ReplicaNetwork.Node;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
@@ -138,7 +138,7 @@ public final class FleetSchedule implements Schedule {
     Duration timeout = Duration.ofSeconds(12);
     return isDirect
         ? peers.request(office.node.identity().peerId(), "stock", Buffer.buffer("?"), timeout)
-        : peers.request("stock", Buffer.buffer("?"), new Asking().setPatience(timeout));
+        : peers.request("stock", Buffer.buffer("?"), new PeerRequestOptions().setTimeout(timeout));
   }
 
   private static void addPairs(List<ReplicaHost> fleet, Set<Set<ReplicaHost>> pairs) {

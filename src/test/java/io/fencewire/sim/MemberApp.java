@@ -11,7 +11,6 @@ import io.fencewire.api.MessageStream;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.api.Reading;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
@@ -174,7 +173,7 @@ final class MemberApp {
 
   private void read(
       String name, Handler<Gap> gapTaker, Function<Message<Buffer>, Future<Void>> taker) {
-    require(peers.read(TOPIC, name, new Reading().setGapHandler(gapTaker), message -> {
+    require(peers.read(TOPIC, name, new ReaderOptions().setGapHandler(gapTaker), message -> {
       received(name, message);
       return taker.apply(message);
     }));

@@ -4,9 +4,9 @@ import static io.fencewire.sim.LinkNetwork.MILLI;
 import static io.fencewire.sim.LinkNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.Asking;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
@@ -83,7 +83,9 @@ class PendingCallTest {
     startNodes(seed, 20 * MILLI);
     Future<?> opened = on(CALLER, peers -> peers.openStream("unknown"));
     Future<?> asked = on(
-        CALLER, peers -> peers.request("unknown", Buffer.buffer(), new Asking().setPatience(HOUR)));
+        CALLER,
+        peers ->
+            peers.request("unknown", Buffer.buffer(), new PeerRequestOptions().setTimeout(HOUR)));
 
     stopCaller();
 
@@ -117,13 +119,18 @@ class PendingCallTest {
     DrainHost host = hosts.get(CALLER);
     SimContext verticle = host.jvm.newContext("application");
     verticle.post(() -> PeerNetwork.of(host.jvm.vertx(), host.node)
-        .request("unknown", Buffer.buffer(), new Asking().setPatience(Duration.ofSeconds(1))));
+        .request(
+            "unknown",
+            Buffer.buffer(),
+            new PeerRequestOptions().setTimeout(Duration.ofSeconds(1))));
     run(100 * MILLI);
     verticle.post(verticle::undeploy);
     run(10 * SECOND);
 
     Future<?> asked = on(
-        CALLER, peers -> peers.request("unknown", Buffer.buffer(), new Asking().setPatience(HOUR)));
+        CALLER,
+        peers ->
+            peers.request("unknown", Buffer.buffer(), new PeerRequestOptions().setTimeout(HOUR)));
     run(10 * SECOND);
 
     assertThat(asked.cause()).hasMessageContaining("NO_HANDLER");
@@ -181,7 +188,8 @@ class PendingCallTest {
     int number = calls.size();
     if (number < CALLS) {
       calls.add(peers.request(new ToyIdentity(10 + number).peerId(), TOPIC, Buffer.buffer(), HOUR));
-      calls.add(peers.request("job" + number, Buffer.buffer(), new Asking().setPatience(HOUR)));
+      calls.add(peers.request(
+          "job" + number, Buffer.buffer(), new PeerRequestOptions().setTimeout(HOUR)));
       hosts.get(CALLER).main.post(() -> callRepeatedly(peers, calls));
     }
   }

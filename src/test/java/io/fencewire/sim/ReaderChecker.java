@@ -6,7 +6,7 @@ import io.fencewire.api.Codec;
 import io.fencewire.api.DeadLetter;
 import io.fencewire.api.Message;
 import io.fencewire.api.ReaderAdmin;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Fault;
@@ -35,7 +35,7 @@ final class ReaderChecker {
   private final ReplicaNetwork network;
   private final Choices choices;
   private final Node node;
-  private final Reading reading;
+  private final ReaderOptions reading;
   private final IdentityHashMap<ReplicaApp, List<MessageId>> listed = new IdentityHashMap<>();
   private final Map<String, Integer> decodes = new HashMap<>();
   private final Map<MessageId, Long> handledAt = new HashMap<>();
@@ -58,7 +58,7 @@ final class ReaderChecker {
     this.hasPoison = choices.oneIn(3)
         && network.hosts.stream()
             .allMatch(host -> !host.node.equals(node) || host.journal.folder() != null);
-    this.reading = new Reading()
+    this.reading = new ReaderOptions()
         .setMaxAttempts(2)
         .setBackoff(Duration.ofMillis(50), Duration.ofSeconds(1))
         .setHandlerTimeout(Duration.ofMillis(200))

@@ -81,7 +81,7 @@ public final class ReaderSchedule implements Schedule {
       }
     });
     for (ReplicaHost host : network.hosts) {
-      world.after(9 * SECOND, () -> onApp(host, app -> app.peers().forget(ReaderChecker.TOPIC)));
+      world.after(9 * SECOND, () -> onApp(host, app -> app.peers().purge(ReaderChecker.TOPIC)));
     }
     world.after(10 * SECOND, () -> publish(network, author));
   }

@@ -9,7 +9,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.vertx.core.Future;
@@ -178,7 +178,7 @@ final class ReplicaApp {
         "reader", topic, host.node.handled().computeIfAbsent(topic, none -> new HashSet<>()), true);
     checker.markReader();
     peers
-        .read(topic, "reader", new Reading().setGapHandler(checker::gap), message -> {
+        .read(topic, "reader", new ReaderOptions().setGapHandler(checker::gap), message -> {
           checker.received(message);
           if (isSlow && !network.isHealed()) {
             return handleSlowly(message, checker);

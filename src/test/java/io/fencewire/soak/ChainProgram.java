@@ -18,7 +18,6 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.api.Reading;
 import io.fencewire.api.RetentionFullException;
 import io.fencewire.api.Topic;
 import io.fencewire.api.TopicPattern;
@@ -284,7 +283,7 @@ public final class ChainProgram {
         }
       });
     }
-    Reading reading = new Reading()
+    ReaderOptions reading = new ReaderOptions()
         .setGapHandler(gap -> record("gap " + gap.log() + " " + gap.from() + " " + gap.to()));
     network
         .read("orders", "billing", reading, order -> {

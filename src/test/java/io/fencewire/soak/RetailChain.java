@@ -241,7 +241,7 @@ final class RetailChain {
     setPaused(node, true);
     shell("ip rule del" + DETOUR);
     try {
-      fencewire("member", "remove", node, "--folder", folder.resolve("owner").toString());
+      fencewire("member", "remove", node, "--owner", folder.resolve("owner").toString());
     } finally {
       shell("ip rule add" + DETOUR);
       setPaused(node, false);

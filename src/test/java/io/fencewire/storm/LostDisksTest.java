@@ -109,7 +109,7 @@ class LostDisksTest {
   private static Node start(Vertx vertx, String folder) {
     return Fencewire.start(
             vertx,
-            new FencewireOptions().set("gossip.folder", folder).set("server.handshake", "30s"))
+            new FencewireOptions().set("storage.directory", folder).set("server.handshake", "30s"))
         .await();
   }
 

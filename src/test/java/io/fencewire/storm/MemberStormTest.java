@@ -44,9 +44,9 @@ class MemberStormTest {
       for (int i = 1; i < NODES; i++) { // every fifth takes no inbound peer, as behind NAT
         nodes.add(net.start((i % 10 == 1 ? net.replica("n" + i) : net.options("n" + i))
             .setInvitation(fleet)
-            .set("peers.dialled", 3)
+            .set("peers.outbound", 3)
             .set("peers.inbound", i % 5 == 0 ? 0 : 30)
-            .set("gossip.journal", "4MiB")));
+            .set("cache.maxBytes", "4MiB")));
       }
       net.until(
           () -> nodes.stream()
@@ -57,7 +57,7 @@ class MemberStormTest {
 
       Node anna = net.start(net.options("anna")
           .setInvitation(stolen)
-          .set("peers.dialled", 8)
+          .set("peers.outbound", 8)
           .set("peers.inbound", 0));
       for (int i = 0; i < BATCHES; i++) {
         publish(anna, "orders", "order " + i);
@@ -114,7 +114,7 @@ class MemberStormTest {
               .allMatch(node -> net.policy(node).current().manifests().size() == 1),
           "all have the manifest");
       Node newcomer =
-          net.start(net.options("newcomer").setInvitation(fleet).set("peers.dialled", 3));
+          net.start(net.options("newcomer").setInvitation(fleet).set("peers.outbound", 3));
       net.until(() -> !peers(newcomer).isEmpty(), "the newcomer has a peer");
       assertThat(replay(newcomer, "orders"))
           .hasSize(BATCHES)

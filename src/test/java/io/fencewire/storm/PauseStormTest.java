@@ -143,16 +143,19 @@ class PauseStormTest {
         .put("key", folder.resolve("paused.key").toString())
         .put("listen", new JsonObject().put("port", 0).put("transport", "plain"))
         .put("heartbeat", new JsonObject().put("interval", INTERVAL))
-        .put("refresh", new JsonObject().put("interval", "1h"))
         .put(
             "server",
             new JsonObject()
-                .put("silence", silence)
-                .put("stall", "1s")
+                .put("idleTimeout", silence)
+                .put("writeTimeout", "1s")
                 .put("attempts", 1_000)
-                .put("pending", 1_000))
+                .put("maxHandshakes", 1_000))
         .put(
             "peers",
-            new JsonObject().put("dialled", 0).put("inbound", 2 * PEERS).put("book", ""));
+            new JsonObject()
+                .put("rotationInterval", "1h")
+                .put("outbound", 0)
+                .put("inbound", 2 * PEERS)
+                .put("addressBook", ""));
   }
 }

@@ -109,7 +109,7 @@ class BandwidthTest {
     net.await(running.future());
     long before = received.get();
 
-    // Two requests a second, for longer than the kit's server.silence of 3 s.
+    // Two requests a second, for longer than the kit's server.idleTimeout of 3 s.
     List<Future<Buffer>> answers = new ArrayList<>();
     for (int i = 1; i <= 8; i++) {
       answers.add(net.vertx(0).timer(500L * i).compose(due -> ask(net, randomBytes(50))));

@@ -88,7 +88,7 @@ public final class FleetTrial {
 
   private static String owner(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(MachineProcess.fencewire(arguments));
-    command.addAll(List.of("--folder", "company"));
+    command.addAll(List.of("--owner", "company"));
     return MachineProcess.run(MachineProcess.inNamespace("internet", command));
   }
 

@@ -67,16 +67,15 @@ final class CapacityMode {
       line.per("edge", settings.size());
       for (int number = 0; number < settings.size(); number++) {
         awaitAuthors(number - 30);
-        JsonObject gossip = JsonObject.of("carry", "wanted", "journal", "1MiB");
         JsonObject keys = FleetLauncher.behindNat(
             "edge" + number,
             FleetLauncher.edgeHost(number),
             invitation,
             1,
             FleetLauncher.ADDRESSES.subList(0, 1),
-            gossip);
+            FleetLauncher.edgeKeys());
         if (!FleetSettings.isSet("DIRECTORIES")) {
-          gossip.remove("folder");
+          keys.remove("storage");
         }
         edges.ask("author", keys);
       }

@@ -10,7 +10,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.vertx.core.Context;
@@ -160,7 +160,7 @@ public final class FleetAgent {
   }
 
   private void read(String name, boolean isFromNow) {
-    Reading options = new Reading()
+    ReaderOptions options = new ReaderOptions()
         .setFromNow(isFromNow)
         .setGapHandler(gap -> events.add("gaps", gap.to() - gap.from() + 1))
         .setStatusHandler(status -> events.count("reader_" + status.state()));

@@ -179,12 +179,12 @@ final class FleetLauncher {
         QUICK_FLAGS + " -Xmx1g",
         CLASS_PATH,
         HistoryWriter.class,
-        JsonObject.of("gossip", storage(name, false)).encode(),
+        storage(name, false).encode(),
         settings.mode(),
         String.valueOf(settings.size())))));
   }
 
-  /** As in {@code deploy/hub/hub.json}. The keys have their old names, which every release takes. */
+  /** As in {@code deploy/hub/hub.json}. */
   JsonObject storage(String name, boolean expires) {
     JsonObject prices = JsonObject.of("topic", "prices", "keep", "256MiB");
     if (expires && settings.mode().equals("age")) {
@@ -192,11 +192,15 @@ final class FleetLauncher {
     }
     JsonObject orders =
         JsonObject.of("topic", "orders*", "keep", "6GiB", "keepFor", expires ? "1m" : "90d");
-    return JsonObject.of("folder", name + "/messages", "keep", "8GiB")
-        .put("retention", JsonArray.of(prices, orders))
+    return JsonObject.of(
+            "storage", JsonObject.of("directory", name + "/messages", "maxBytes", "8GiB"))
+        .put("gossip", JsonObject.of("retention", JsonArray.of(prices, orders)))
         .put(
-            "latest",
-            JsonArray.of(JsonObject.of("topic", "prices", "key", "sku", "removed", "deleted")));
+            "tables",
+            JsonObject.of(
+                "definitions",
+                JsonArray.of(
+                    JsonObject.of("topic", "prices", "key", "sku", "removed", "deleted"))));
   }
 
   private static JsonObject node(String name, String invitation) throws IOException {
@@ -208,7 +212,7 @@ final class FleetLauncher {
         .put(
             "server",
             FleetSettings.isSet("BUSY")
-                ? JsonObject.of("handshake", "30s", "prepare", "20s", "dial", "20s")
+                ? JsonObject.of("handshake", "30s", "prepare", "20s", "connectTimeout", "20s")
                 : new JsonObject());
   }
 
@@ -240,12 +244,13 @@ final class FleetLauncher {
         .put("listen", JsonObject.of("host", "0.0.0.0", "port", PORT + index))
         .put(
             "peers",
-            JsonObject.of("inbound", Math.max(1_000, edges + 10), "book", name + "/book.json"))
+            JsonObject.of(
+                "inbound", Math.max(1_000, edges + 10), "addressBook", name + "/book.json"))
         .put(
             "admin",
             JsonObject.of(
                 "enabled", true, "port", ADMIN_PORT + index, "tokenFile", name + "/admin.token"))
-        .put("gossip", storage(name, expires));
+        .mergeIn(storage(name, expires));
     if (HAS_PRESETS) {
       keys.put("preset", "hub").getJsonObject("peers").remove("inbound");
       keys.getJsonObject("gossip").remove("retention");
@@ -301,12 +306,19 @@ final class FleetLauncher {
       String invitation,
       int dialled,
       List<String> bootstrap,
-      JsonObject gossip)
+      JsonObject keys)
       throws IOException {
     return node(name, invitation)
         .put("listen", JsonObject.of("host", host))
-        .put("gossip", gossip.put("folder", name + "/messages"))
-        .put("peers", JsonObject.of("inbound", 0, "dialled", dialled, "bootstrap", bootstrap));
+        .put("storage", JsonObject.of("directory", name + "/messages"))
+        .put("peers", JsonObject.of("inbound", 0, "outbound", dialled, "bootstrap", bootstrap))
+        .mergeIn(keys, true);
+  }
+
+  /** The keys of an edge node with a small cache. */
+  static JsonObject edgeKeys() {
+    return JsonObject.of(
+        "gossip", JsonObject.of("edge", true), "cache", JsonObject.of("maxBytes", "1MiB"));
   }
 
   static String edgeHost(int number) {
@@ -323,7 +335,7 @@ final class FleetLauncher {
         invitation,
         FleetSettings.number("DIALLED", FleetSettings.HUBS),
         ADDRESSES,
-        JsonObject.of("carry", "wanted", "journal", "1MiB"));
+        edgeKeys());
     edges.ask("edge", number, HAS_PRESETS ? keys.put("preset", "device") : keys);
   }
 

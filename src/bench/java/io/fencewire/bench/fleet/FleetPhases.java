@@ -94,12 +94,15 @@ final class FleetPhases {
 
   /** Beside an evicting hub, the backend keeps no more than the hub does. */
   private void startBackend() throws Exception {
-    JsonObject gossip = JsonObject.of(
-        "carry", FleetSettings.text("BACKEND", "all"), "keepFor", expires ? "1m" : "");
+    JsonObject keys = JsonObject.of(
+        "gossip",
+        JsonObject.of("edge", FleetSettings.isSet("EDGE_BACKEND")),
+        "storage",
+        JsonObject.of("maxAge", expires ? "1m" : ""));
     backend.ask(
         "node",
         FleetLauncher.behindNat(
-            "backend", "127.0.0.2", hubInvitation, HUBS, FleetLauncher.ADDRESSES, gossip));
+            "backend", "127.0.0.2", hubInvitation, HUBS, FleetLauncher.ADDRESSES, keys));
     backend.ask("read", "billing");
     backend.ask("prices", PRICES);
     SECONDS.sleep(3);

@@ -5,7 +5,6 @@ import static io.fencewire.bench.fleet.FleetSettings.WAIT_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.fencewire.bench.fleet.FleetMeter.Measure;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +64,8 @@ record HistoryModes(FleetSettings settings, FleetLauncher launcher, FleetMeter m
   }
 
   private void startReader(FleetProcess backend, boolean expires) throws IOException {
-    JsonObject storage = launcher.storage("backend", expires).put("latest", new JsonArray());
+    JsonObject storage = launcher.storage("backend", expires);
+    storage.remove("tables");
     backend.ask("node", FleetLauncher.behindNat("backend", "127.0.0.2", "", 1, List.of(), storage));
     backend.ask("read", "billing");
   }
@@ -149,7 +149,7 @@ record HistoryModes(FleetSettings settings, FleetLauncher launcher, FleetMeter m
             .put("hours", seconds / 3_600.0));
     Measure start = meter.begin("start");
     FleetProcess node = launcher.startAgentAsHub("store");
-    node.ask("node", JsonObject.of("gossip", launcher.storage("store", false)));
+    node.ask("node", launcher.storage("store", false));
     start.close();
     meter.show("memory", JsonObject.of("heap_kib", meter.heapKib(node, "started")));
     try (Measure line = meter.begin("last10")) {

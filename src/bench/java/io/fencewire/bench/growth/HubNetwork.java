@@ -56,7 +56,7 @@ final class HubNetwork implements AutoCloseable {
         .setName(name)
         .setListen("127.0.0.1", 0)
         .set("server.handshake", "15s")
-        .set("peers.dialled", 0);
+        .set("peers.outbound", 0);
   }
 
   FencewireOptions withKey(String name) {
@@ -64,7 +64,7 @@ final class HubNetwork implements AutoCloseable {
   }
 
   FencewireOptions replica(String name) {
-    return withKey(name).set("gossip.folder", root.resolve(name).toString());
+    return withKey(name).set("storage.directory", root.resolve(name).toString());
   }
 
   Node start(FencewireOptions options) {
@@ -82,7 +82,7 @@ final class HubNetwork implements AutoCloseable {
    * node. Any other would also get, and verify, what the hub has cached of all earlier ones.
    */
   Future<Void> visit(FencewireOptions options) {
-    return Fencewire.start(vertx, options.set("gossip.carry", "wanted"))
+    return Fencewire.start(vertx, options.set("gossip.edge", true))
         .compose(node -> node.network()
             .connect(hub().address())
             .compose(connection -> node.network().publish(TOPIC, body(0)))

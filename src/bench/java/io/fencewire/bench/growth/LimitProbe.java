@@ -37,7 +37,7 @@ final class LimitProbe {
 
   private static void settings(HubNetwork net) {
     startWith(net, "gossip.retention", 33, i -> JsonObject.of("topic", "t" + i, "keep", "1MiB"));
-    startWith(net, "gossip.latest", 65, i -> JsonObject.of("topic", "t" + i, "key", "sku"));
+    startWith(net, "tables.definitions", 65, i -> JsonObject.of("topic", "t" + i, "key", "sku"));
   }
 
   private static void startWith(
@@ -49,7 +49,7 @@ final class LimitProbe {
   }
 
   private static void fullTable(HubNetwork net) {
-    net.hubOptions.set("gossip.tables", "1MiB");
+    net.hubOptions.set("tables.maxBytes", "1MiB");
     net.startHub();
     Latest<Buffer> table = GrowthJob.KeyJob.table(net.hub());
     await(table.complete());

@@ -18,12 +18,12 @@ final class ReleaseProbe {
   /** The authors write so many logs in all. Each log has a topic of its own. */
   static void run(int logs) throws IOException {
     try (HubNetwork net = new HubNetwork()) {
-      net.hubOptions.set("gossip.keepFor", "1m");
+      net.hubOptions.set("storage.maxAge", "1m");
       net.startHub();
       double empty = heapKibibytes();
       for (int author = 0; author < AUTHORS; author++) {
         String prefix = TOPIC + author + ".";
-        Node node = net.join(HubNetwork.options("author").set("gossip.carry", "wanted"));
+        Node node = net.join(HubNetwork.options("author").set("gossip.edge", true));
         repeat(logs / AUTHORS, 100, i -> node.network().publish(prefix + i, body(i)));
         await(node.close());
       }

@@ -43,7 +43,7 @@ final class HistoryMeasures {
   static void fromDisk(MeasureRun run) throws Exception {
     List<Node> peers = run.nodes.startPublic(
         Math.min(3, PEERS),
-        options -> options.set("gossip.folder", run.newPath()).set("gossip.journal", "1MiB"));
+        options -> options.set("storage.directory", run.newPath()).set("cache.maxBytes", "1MiB"));
     replay(run, peers, Math.max(1300, run.profile.kilobytesIn(DOWN, 20)));
   }
 

@@ -114,7 +114,7 @@ final class MessageMeasures {
     Node home = run.nodes.startHome(HOME);
     subscribe(home, "with");
     require(TIME, () -> peers(home) > 0, "the home node has no peer");
-    exchange(run, peers, "with", 2000, run.ours); // more than gossip.journal holds
+    exchange(run, peers, "with", 2000, run.ours); // more than cache.maxBytes holds
   }
 
   private static void exchange(

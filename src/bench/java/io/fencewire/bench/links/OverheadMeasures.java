@@ -51,8 +51,9 @@ final class OverheadMeasures {
       long before = run.links.bytes(HOME, DOWN);
       home = run.nodes.startHome(
           HOME,
-          options ->
-              options.setKeyFile(key).set("gossip.folder", phase.endsWith("folder") ? folder : ""));
+          options -> options
+              .setKeyFile(key)
+              .set("storage.directory", phase.endsWith("folder") ? folder : ""));
       LatencyRecorder received = run.traffic.listen(home, "quiet");
       sleep(8);
       run.links.awaitQuiet();
@@ -124,11 +125,11 @@ final class OverheadMeasures {
   static void edge(MeasureRun run) {
     // All nodes share one heap, which full journals of the default size would nearly fill.
     List<Node> peers =
-        run.nodes.startPublic(PEERS, options -> options.set("gossip.journal", "32MiB"));
+        run.nodes.startPublic(PEERS, options -> options.set("cache.maxBytes", "32MiB"));
     List<LatencyRecorder> loud =
         peers.stream().map(node -> run.traffic.listen(node, "loud")).toList();
-    Node home =
-        run.nodes.joinHome(HOME, options -> asEdge(options).set("gossip.folder", run.newPath()));
+    Node home = run.nodes.joinHome(
+        HOME, options -> asEdge(options).set("storage.directory", run.newPath()));
     LatencyRecorder quiet = run.traffic.listen(home, "quiet");
     run.traffic.publish(peers.get(0), "quiet", body(50));
     require(TIMEOUT, () -> quiet.size() == 1, "the first quiet message has not arrived");
@@ -164,6 +165,6 @@ final class OverheadMeasures {
   }
 
   private static FencewireOptions asEdge(FencewireOptions options) {
-    return options.set("gossip.carry", "wanted");
+    return options.set("gossip.edge", true);
   }
 }

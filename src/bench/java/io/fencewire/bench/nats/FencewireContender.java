@@ -8,7 +8,6 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.api.Reading;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -81,7 +80,7 @@ final class FencewireContender implements ContenderPort {
 
   Node start(Context from, @Nullable String folder, FencewireOptions options) {
     if (folder != null) {
-      options.set("gossip.folder", folder).setKeyFile(folder + ".key");
+      options.set("storage.directory", folder).setKeyFile(folder + ".key");
     }
     for (String key : System.getProperties().stringPropertyNames()) {
       if (key.startsWith("fw.")) {
@@ -168,9 +167,9 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public AutoCloseable read(String topic, String name, int commitMillis, Consumer<byte[]> handler) {
-    Reading options = commitMillis == 0
-        ? new Reading()
-        : new Reading().setCommitInterval(Duration.ofMillis(commitMillis));
+    ReaderOptions options = commitMillis == 0
+        ? new ReaderOptions()
+        : new ReaderOptions().setCommitInterval(Duration.ofMillis(commitMillis));
     var reader = call(
         context,
         () -> network.read(topic, name, options, message -> {

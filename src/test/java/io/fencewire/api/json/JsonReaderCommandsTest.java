@@ -62,7 +62,7 @@ class JsonReaderCommandsTest {
     String bad = publish("bad");
     String silent = publish("silent");
     publish("good");
-    ask("continue", "'maxAttempts': 2, 'backoff': '1ms', 'timeout': '500ms'");
+    ask("startReader", "'maxAttempts': 2, 'backoff': '1ms', 'timeout': '500ms'");
     awaitHandled("good");
 
     JsonObject first = ask("deadLetters", "'most': 1");

@@ -32,7 +32,7 @@ final class BridgeFixture implements AutoCloseable {
   }
 
   BridgeFixture(Duration timeout, FencewireOptions options) {
-    network = await(Fencewire.start(vertx, options.setName("alpha").set("gossip.journal", "2MiB")))
+    network = await(Fencewire.start(vertx, options.setName("alpha").set("cache.maxBytes", "2MiB")))
         .network();
     admin = new AdminVerticle(
         AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout, 64 << 20);

@@ -159,7 +159,7 @@ class BridgeGroupTest {
   void aReaderOnTheBusRejectsToo() {
     var bus = node.vertx.eventBus();
     String address = await(bus.<JsonObject>request(
-            BridgeClient.COMMANDS, json("{'do':'continue','topic':'mail','as':'post'}")))
+            BridgeClient.COMMANDS, json("{'do':'startReader','topic':'mail','as':'post'}")))
         .body()
         .getString("address");
     bus.consumer(address, message -> message.reply(json("{'error':'no street','reject':true}")));

@@ -112,7 +112,7 @@ class BridgeLimitsTest {
     BridgeClient client = node.connect();
     client.pause();
     for (int i = 0; i < 6_000; i++) {
-      client.send("page", JsonObject.of("do", "read", "topic", "frames"));
+      client.send("page", JsonObject.of("do", "replay", "topic", "frames"));
     }
 
     node.awaitCounter("websockets_dropped", 1);
@@ -154,10 +154,10 @@ class BridgeLimitsTest {
     }
     BridgeClient client = node.connect();
 
-    JsonObject page = client.call(JsonObject.of("do", "read", "topic", "prices"));
+    JsonObject page = client.call(JsonObject.of("do", "replay", "topic", "prices"));
     JsonArray first = page.getJsonArray("messages");
     String last = first.getJsonObject(first.size() - 1).getString("id");
-    JsonObject rest = client.call(JsonObject.of("do", "read", "topic", "prices", "after", last));
+    JsonObject rest = client.call(JsonObject.of("do", "replay", "topic", "prices", "after", last));
     JsonObject table =
         client.call(JsonObject.of("do", "latest", "topic", "prices", "key", "article"));
 

@@ -4,8 +4,8 @@ import static io.fencewire.Ear.await;
 import static io.fencewire.Ear.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.Asking;
 import io.fencewire.api.PeerException;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.ReaderStatus;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.storm.Patience;
@@ -29,7 +29,7 @@ class BridgeOwnershipTest {
   private static final JsonObject HANDLE =
       JsonObject.of("do", "handle", "topic", "resize", "atOnce", 1);
   private static final JsonObject CONTINUE =
-      JsonObject.of("do", "continue", "topic", "orders", "as", "billing", "maxAttempts", 1);
+      JsonObject.of("do", "startReader", "topic", "orders", "as", "billing", "maxAttempts", 1);
   private static final JsonObject SUBSCRIBE = JsonObject.of("do", "subscribe", "topic", "prices");
   private static final JsonObject DRAIN = JsonObject.of("do", "drain", "topic", "resize");
   private static final JsonObject DONE = JsonObject.of("text", "done");
@@ -52,7 +52,7 @@ class BridgeOwnershipTest {
     return node.network.request(
         "resize",
         Buffer.buffer("photo"),
-        new Asking().setPatience(Duration.ofSeconds(20)).setRepeatable(isRepeatable));
+        new PeerRequestOptions().setTimeout(Duration.ofSeconds(20)).setIdempotent(isRepeatable));
   }
 
   private boolean isReading() {
@@ -168,7 +168,7 @@ class BridgeOwnershipTest {
     BridgeClient current = client(ORDERS, CONTINUE);
     String board = current.start(named);
 
-    old.call(JsonObject.of("do", "cancel", "topic", "orders", "as", "billing"));
+    old.call(JsonObject.of("do", "stopReader", "topic", "orders", "as", "billing"));
     old.close();
     node.awaitGauge("admin", "websockets", 1);
     node.publish("prices", "price");
@@ -243,8 +243,9 @@ class BridgeOwnershipTest {
     BridgeClient client = client(ORDERS, CONTINUE);
     JsonObject reader = JsonObject.of("topic", "orders", "as", "billing");
 
-    assertThat(client.call(reader.copy().put("do", "cancel"))).isEqualTo(reader);
-    assertThat(client.call(reader.copy().put("do", "forget"))).isEqualTo(reader);
+    assertThat(client.call(reader.copy().put("do", "stopReader"))).isEqualTo(reader);
+    assertThat(client.call(reader.copy().put("do", "deleteReader")))
+        .isEqualTo(JsonObject.of("deadLetters", 0));
   }
 
   @Test
@@ -254,9 +255,9 @@ class BridgeOwnershipTest {
     BridgeClient client = node.connect();
 
     String all =
-        client.start(JsonObject.of("do", "continue", "topic", "orders", "as", "eu.billing"));
+        client.start(JsonObject.of("do", "startReader", "topic", "orders", "as", "eu.billing"));
     String europe =
-        client.start(JsonObject.of("do", "continue", "topic", "orders.eu", "as", "billing"));
+        client.start(JsonObject.of("do", "startReader", "topic", "orders.eu", "as", "billing"));
 
     assertThat(all).isEqualTo("fencewire.alpha.json.continue.orders.eu.billing");
     assertThat(client.nextBody(all).getString("text")).isEqualTo("all");

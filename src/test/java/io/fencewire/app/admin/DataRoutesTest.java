@@ -10,7 +10,7 @@ import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
@@ -86,7 +86,7 @@ class DataRoutesTest {
   @Test
   void storedTopicsAreListedAfterARestart() {
     FencewireOptions options = withFolder()
-        .set("gossip.keep", "64MiB")
+        .set("storage.maxBytes", "64MiB")
         .set(
             "gossip.retention",
             JsonArray.of(JsonObject.of("topic", "ord*", "keep", "8MiB", "keepFor", "1h")));
@@ -122,7 +122,7 @@ class DataRoutesTest {
   @Test
   void sizesFollowNewSegmentsAndEviction() {
     FencewireOptions options =
-        withFolder().set("gossip.keep", "1MiB").set("gossip.journal", "1MiB");
+        withFolder().set("storage.maxBytes", "1MiB").set("cache.maxBytes", "1MiB");
     start(options);
     publish("orders", "x".repeat(20_000));
     long one = list("topics").get(0).getLong("bytes");
@@ -187,7 +187,7 @@ class DataRoutesTest {
         .read(
             topic,
             "billing",
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             order -> isFixed.get() ? Future.succeededFuture() : Future.failedFuture("no paper"));
     JsonObject reader = JsonObject.of("topic", topic, "as", "billing");
     String letters = "/api/v1/readers/dead-letters?as=billing&most=1&topic=" + encode(topic);
@@ -241,7 +241,7 @@ class DataRoutesTest {
   @Test
   void openConfiguredAndStoredTablesAreListed() {
     FencewireOptions options = withFolder()
-        .set("gossip.latest", JsonArray.of(JsonObject.of("topic", "stock", "key", "sku")));
+        .set("tables.definitions", JsonArray.of(JsonObject.of("topic", "stock", "key", "sku")));
     start(options);
     publish("prices", "{\"sku\": \"tea\"}");
     Latest<JsonObject> cheapest = node.network()
@@ -283,7 +283,7 @@ class DataRoutesTest {
   }
 
   private FencewireOptions withFolder() {
-    return options().set("gossip.folder", folder.resolve("messages").toString());
+    return options().set("storage.directory", folder.resolve("messages").toString());
   }
 
   private void start(FencewireOptions options) {

@@ -41,7 +41,7 @@ class JsonHeadersTest {
   @Test
   void everyConsumerGetsThem() {
     String live = client.start(json("{'do':'subscribe','topic':'t'}"));
-    String reader = client.start(json("{'do':'continue','topic':'t','as':'r','maxAttempts':1}"));
+    String reader = client.start(json("{'do':'startReader','topic':'t','as':'r','maxAttempts':1}"));
     publish(",'headers':{'id':'007','tag':['a','']},'key':'7','timeToLive':600");
     JsonObject job = client.next(reader);
     client.reply(job, json("{'error':'jammed'}"));
@@ -53,7 +53,7 @@ class JsonHeadersTest {
             client.nextBody(live),
             job.getJsonObject("body"),
             call(letters).getJsonArray("deadLetters").getJsonObject(0),
-            call("{'do':'read','topic':'t'}").getJsonArray("messages").getJsonObject(0),
+            call("{'do':'replay','topic':'t'}").getJsonArray("messages").getJsonObject(0),
             http.events("/api/v1/topics/t/messages?from=start", Map.of()).next()))
         .allSatisfy(message -> assertThat(message.getMap())
             .containsAllEntriesOf(
@@ -111,7 +111,7 @@ class JsonHeadersTest {
   /** The first message expires while the gateway waits for its consumer.  */
   @Test
   void aClientThatRegistersLateLearnsWhatHasExpired() {
-    String reader = call("{'do':'continue','topic':'t','as':'r','acknowledgeExpired':true}")
+    String reader = call("{'do':'startReader','topic':'t','as':'r','acknowledgeExpired':true}")
         .getString("address");
     String live = call("{'do':'subscribe','topic':'t','as':'s'}").getString("address");
     String id = publish(",'timeToLive':'300ms'").getString("id");
@@ -133,10 +133,10 @@ class JsonHeadersTest {
     }
     String usual = BridgeClient.COMMANDS + ".continue.t.usual";
     client.register(usual);
-    call("{'do':'continue','topic':'t','as':'usual'}");
+    call("{'do':'startReader','topic':'t','as':'usual'}");
     assertThat(client.next(usual).encode()).contains("expired").doesNotContain("replyAddress");
 
-    JsonObject page = call("{'do':'read','topic':'t','most':1}");
+    JsonObject page = call("{'do':'replay','topic':'t','most':1}");
     assertThat(page.getJsonArray("messages")).hasSize(1);
     assertThat(page.getJsonArray("gaps")).isEmpty();
     assertThat(page.getJsonArray("expired").getJsonObject(0).getMap())
@@ -148,13 +148,13 @@ class JsonHeadersTest {
   void aPatternStandsWhereATopicDoes() {
     String literal = client.start(json("{'do':'subscribe','topic':'t*'}"));
     String live = client.start(json("{'do':'subscribe','pattern':'t*'}"));
-    String reader = client.start(json("{'do':'continue','pattern':'t*','as':'r'}"));
+    String reader = client.start(json("{'do':'startReader','pattern':'t*','as':'r'}"));
     assertThat(reader).isEqualTo("fencewire.alpha.json.pattern.continue.t*.r");
     publish(",'key':'7'");
     assertThat(List.of(
             client.nextBody(live),
             client.nextBody(reader),
-            call("{'do':'read','pattern':'t*'}").getJsonArray("messages").getJsonObject(0)))
+            call("{'do':'replay','pattern':'t*'}").getJsonArray("messages").getJsonObject(0)))
         .allSatisfy(message ->
             assertThat(message.getMap()).containsEntry("topic", "t").containsEntry("key", "7"));
 
@@ -163,16 +163,16 @@ class JsonHeadersTest {
     assertThat(client.call(
             json("{'do':'retry','as':'r','all':true}").put("topic", listed.getString("topic"))))
         .isEqualTo(json("{'count':0}"));
-    assertThat(call("{'do':'forget','pattern':'t*'}").getString("key")).isEqualTo("as");
-    assertThat(call("{'do':'read','pattern':'t*','topic':'t'}").getString("key"))
+    assertThat(call("{'do':'deleteReader','pattern':'t*'}").getString("key")).isEqualTo("as");
+    assertThat(call("{'do':'replay','pattern':'t*','topic':'t'}").getString("key"))
         .isEqualTo("pattern");
     assertThat(http.get("/api/v1/messages").json().getMap())
         .containsEntry("status", 400)
         .containsEntry("key", "topic");
-    for (String verb : List.of("cancel", "forget")) {
-      assertThat(call("{'do':'" + verb + "','pattern':'t*','as':'r'}"))
-          .isEqualTo(json("{'pattern':'t*','as':'r'}"));
-    }
+    assertThat(call("{'do':'stopReader','pattern':'t*','as':'r'}"))
+        .isEqualTo(json("{'pattern':'t*','as':'r'}"));
+    assertThat(call("{'do':'deleteReader','pattern':'t*','as':'r'}"))
+        .isEqualTo(json("{'deadLetters':0}"));
     call("{'do':'unsubscribe','pattern':'t*'}");
     node.publish("t*", "literal");
     assertThat(client.nextBody(literal).getString("text")).isEqualTo("literal");
@@ -191,7 +191,7 @@ class JsonHeadersTest {
   void aReaderPassesNoNoticeThatItsSocketHasNotTaken() {
     await(publishExpired("t"));
     publish("");
-    String reader = call("{'do':'continue','topic':'t','as':'r'}").getString("address");
+    String reader = call("{'do':'startReader','topic':'t','as':'r'}").getString("address");
     Patience.until(
         () -> http.get("/api/v1/figures").text().contains("\"ttl_expired\":1"),
         () -> "not counted");
@@ -210,7 +210,7 @@ class JsonHeadersTest {
     }
     publish("");
 
-    JsonObject page = call("{'do':'read','pattern':'t*'}");
+    JsonObject page = call("{'do':'replay','pattern':'t*'}");
 
     assertThat(page.getJsonArray("expired").size()).isEqualTo(500);
     assertThat(page.getMap()).containsEntry("moreExpired", 10).containsEntry("isAll", true);

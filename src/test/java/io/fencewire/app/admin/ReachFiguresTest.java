@@ -47,7 +47,7 @@ class ReachFiguresTest {
 
   @Test
   void whatIsNotPassedOnIsCountedToo() {
-    JsonObject none = new JsonObject().put("reach", new JsonObject().put("pass", 0));
+    JsonObject none = new JsonObject().put("relay", new JsonObject().put("rateLimit", 0));
     try (HiddenNodes nodes = new HiddenNodes(none, new JsonObject())) {
       Http http = new Http(nodes.vertx, nodes.openAdmin().port());
       await(nodes

@@ -37,13 +37,16 @@ class SplitMemberRoutesTest {
       Vertx back = cluster.join();
       await(Fencewire.start(
           front,
-          network.options("split").setInvitation(invitation).set("roles", JsonArray.of("server"))));
+          network
+              .options("split")
+              .setInvitation(invitation)
+              .set("components", JsonArray.of("server"))));
       Node node = await(Fencewire.start(
           back,
           network
               .options("split")
               .setInvitation(invitation)
-              .set("roles", JsonArray.of("heartbeat", "gossip", "refresh"))));
+              .set("components", JsonArray.of("heartbeat", "gossip", "refresh"))));
       AdminVerticle admin =
           new AdminVerticle(AdminOptions.at(0), List.of("split"), new JsonObject());
       await(back.deployVerticle(admin));

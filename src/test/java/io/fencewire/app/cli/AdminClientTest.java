@@ -28,7 +28,7 @@ class AdminClientTest {
     try (Socket bound = new Socket()) {
       bound.bind(FREE);
 
-      assertThat(failure(bound.getLocalPort(), "peers"))
+      assertThat(failure(bound.getLocalPort(), "peer", "list"))
           .contains("nobody listens at 127.0.0.1:" + bound.getLocalPort())
           .contains("admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true)");
       assertThat(failure(bound.getLocalPort(), "publish", "news", "hello")).contains("--bootstrap");
@@ -40,7 +40,7 @@ class AdminClientTest {
   @ParameterizedTest
   @ValueSource(strings = {"nobody.invalid:4180", "no_body.invalid:4180"})
   void aNameWithoutAnAddressIsNamed(String name) {
-    CommandRun run = CommandRun.of(Map.of(), "peers", "--admin", name);
+    CommandRun run = CommandRun.of(Map.of(), "peer", "list", "--admin", name);
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).contains("no address is known for " + name);
@@ -52,7 +52,7 @@ class AdminClientTest {
       silent.bind(FREE);
       int port = silent.getLocalPort();
 
-      assertThat(failure(port, "peers", "--timeout", "200ms"))
+      assertThat(failure(port, "peer", "list", "--timeout", "200ms"))
           .contains("did not answer within 200ms")
           .doesNotContain("executed");
       assertThat(failure(port, "subscribe", "--timeout", "200ms", "a"))
@@ -69,7 +69,7 @@ class AdminClientTest {
     server.createContext("/", HttpExchange::close);
     server.start();
     try {
-      assertThat(failure(server.getAddress().getPort(), "peers"))
+      assertThat(failure(server.getAddress().getPort(), "peer", "list"))
           .contains("sent no HTTP response")
           .contains("--admin takes a node's admin.port, not the port for its peers");
     } finally {
@@ -129,7 +129,7 @@ class AdminClientTest {
 
   @Test
   void anAnswerThatNeverEndsIsSilenceToo() throws IOException {
-    String endless = answering(200, 0, "[", "peers", "--timeout", "500ms");
+    String endless = answering(200, 0, "[", "peer", "list", "--timeout", "500ms");
 
     assertThat(endless).contains("did not answer within 500ms");
   }
@@ -138,14 +138,14 @@ class AdminClientTest {
   void anAnswerThatIsTooLongIsNotRead() throws IOException {
     String blanks = " ".repeat(AdminClient.ANSWER_MAX + 1);
 
-    assertThat(answering(200, blanks.length(), blanks, "peers"))
+    assertThat(answering(200, blanks.length(), blanks, "peer", "list"))
         .contains("limit of 16777216 bytes");
   }
 
   @ParameterizedTest
   @CsvSource({"200, <html>", "200, []", "404, {}", "302, x", "200, 7"})
   void somebodyElseIsNotTakenForANode(int status, String body) throws IOException {
-    assertThat(answering(status, body.length(), body, "peers"))
+    assertThat(answering(status, body.length(), body, "peer", "list"))
         .contains("is not a node's admin port: HTTP status " + status);
   }
 
@@ -153,8 +153,8 @@ class AdminClientTest {
   void noAnswerCanMoveTheCursorOrForgeALine() throws IOException {
     String forged = "{\"detail\":\"a\\r\\nfencewire: b\\u001b[2J\\u202ec\"}";
 
-    assertThat(answering(503, forged.length(), forged, "peers"))
-        .isEqualTo("fencewire peers failed: a fencewire: b [2J c\n");
+    assertThat(answering(503, forged.length(), forged, "peer", "list"))
+        .isEqualTo("fencewire peer list failed: a fencewire: b [2J c\n");
   }
 
   /** What a command says to this answer; one of length 0 is begun and not ended. */

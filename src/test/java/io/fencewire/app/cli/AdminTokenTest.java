@@ -47,7 +47,7 @@ class AdminTokenTest {
   @Test
   void everyKindOfRequestCarriesTheToken() {
     for (String line : List.of(
-        "peers", "publish a b", "log io.fencewire inherit", "subscribe a --last 1 --once")) {
+        "peer list", "publish a b", "log io.fencewire inherit", "subscribe a --last 1 --once")) {
       String[] args = (line + " " + admin).split(" ");
       CommandRun refused = CommandRun.of(Map.of(VARIABLE, ""), args);
 
@@ -62,9 +62,10 @@ class AdminTokenTest {
     Path wrong = Files.writeString(folder.resolve("other"), WRONG + "\r\n");
     Map<String, String> environment = Map.of(VARIABLE, wrong.toString());
 
-    assertThat(CommandRun.of(environment, "peers", admin, "--token-file", file).code())
+    assertThat(CommandRun.of(environment, "peer", "list", admin, "--token-file", file)
+            .code())
         .isZero();
-    assertThat(CommandRun.of(environment, "peers", admin).err())
+    assertThat(CommandRun.of(environment, "peer", "list", admin).err())
         .contains("refused the token in " + wrong + " (" + VARIABLE + ")")
         .doesNotContain(WRONG);
   }
@@ -121,14 +122,14 @@ class AdminTokenTest {
   @Test
   void theDataDirectoryGivesTheToken() {
     for (String line : List.of(
-        "topics", "token list", "file list", "publish a b", "subscribe a --last 1 --once")) {
+        "topic list", "token list", "file list", "publish a b", "subscribe a --last 1 --once")) {
       String[] args = Stream.concat(
               Stream.of(line.split(" ")), Stream.of(admin, "--data=" + folder))
           .toArray(String[]::new);
       CommandRun run = CommandRun.of(Map.of(), args);
       assertThat(run.code()).as(line + ": " + run.err()).isZero();
     }
-    assertThat(CommandRun.of(Map.of("FENCEWIRE_DATA", folder.toString()), "topics", admin)
+    assertThat(CommandRun.of(Map.of("FENCEWIRE_DATA", folder.toString()), "topic", "list", admin)
             .err())
         .isEmpty();
     assertThat(CommandRun.of(
@@ -139,7 +140,7 @@ class AdminTokenTest {
                 "--data=" + folder)
             .err())
         .isEmpty();
-    assertThat(CommandRun.of(Map.of(), "topics", admin, "--data", file).err())
+    assertThat(CommandRun.of(Map.of(), "topic", "list", admin, "--data", file).err())
         .contains("--data names no directory");
   }
 
@@ -147,11 +148,11 @@ class AdminTokenTest {
   void aTokenInThePlaceOfItsFileIsNotPrinted() throws IOException {
     Path twoWords = Files.writeString(folder.resolve("other"), "Bearer " + WRONG);
     for (CommandRun run : List.of(
-        CommandRun.of(Map.of(), "peers", admin, "--token-file", WRONG),
-        CommandRun.of(Map.of(), "peers", admin, "--token-file", twoWords.toString()),
-        CommandRun.of(Map.of(), "peers", admin, "--token", WRONG),
+        CommandRun.of(Map.of(), "peer", "list", admin, "--token-file", WRONG),
+        CommandRun.of(Map.of(), "peer", "list", admin, "--token-file", twoWords.toString()),
+        CommandRun.of(Map.of(), "peer", "list", admin, "--token", WRONG),
         CommandRun.of(Map.of(), "publish", admin, "a", "--token=" + WRONG),
-        CommandRun.of(Map.of(VARIABLE, WRONG), "peers", admin))) {
+        CommandRun.of(Map.of(VARIABLE, WRONG), "peer", "list", admin))) {
       assertThat(run.code()).as(run.err()).isEqualTo(2);
       assertThat(run.err()).containsAnyOf("--token-file", VARIABLE).doesNotContain(WRONG);
     }

@@ -72,7 +72,7 @@ class BadStartTest {
   void aVariableThatIsWrongIsNamed(String name, String value, String right) {
     String variable = "FENCEWIRE_" + name;
     String around = switch (name) {
-      case "LISTEN_TRANSPORT" -> "{\"network\":{\"profile\":\"aleo-testnet\"}}";
+      case "LISTEN_TRANSPORT" -> "{\"network\":{\"protocol\":\"aleo-testnet\"}}";
       case "PEERS_TRUSTED" -> "{\"peers\":{\"trustedOnly\":true}}";
       case "ADMIN_HOST" -> "{\"admin\":{\"enabled\":true}}";
       default -> "{}";
@@ -128,7 +128,7 @@ class BadStartTest {
   void aRightStartIsLaunchedWithTheEnvironmentInItsConfiguration() throws IOException {
     Path conf = Files.writeString(folder.resolve("config"), "{\"peers\":{\"inbound\":31}}");
     int code = run(
-        Map.of("FENCEWIRE_PEERS_DIALLED", "2"),
+        Map.of("FENCEWIRE_PEERS_OUTBOUND", "2"),
         hazelcast("cluster.xml"),
         "-conf",
         conf.toString(),

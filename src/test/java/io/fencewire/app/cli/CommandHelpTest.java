@@ -45,7 +45,7 @@ class CommandHelpTest {
     "config --config=hub.json, --conf",
     "run --data-dir hub, --data",
     "--data-dir hub, --data",
-    "topics --datadir hub, --data",
+    "topic list --datadir hub, --data",
     "run --port 4130, --listen",
     "publish a --boostrap, --bootstrap",
     "publish a b --boostrap hub, --bootstrap",

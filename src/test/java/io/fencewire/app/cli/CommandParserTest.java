@@ -173,11 +173,12 @@ class CommandParserTest {
 
   @Test
   void configPrintsWhatConfTakes() {
-    assertThat(execute("config", "-conf", "{\"peers\":{\"inbound\":7}}")).isZero();
+    assertThat(execute("config", "list", "-conf", "{\"peers\":{\"inbound\":7}}"))
+        .isZero();
     String printed = out.toString();
     out.getBuffer().setLength(0);
 
-    assertThat(execute("config", "--conf", printed)).isZero();
+    assertThat(execute("config", "list", "--conf", printed)).isZero();
     assertThat(out.toString()).isEqualTo(printed).contains("\"inbound\" : 7");
   }
 
@@ -193,24 +194,24 @@ class CommandParserTest {
 
   @Test
   void configSaysWhereAValueCameFromExplainsAndValidates() {
-    assertThat(execute("config", "--verbose")).isZero();
+    assertThat(execute("config", "list", "--verbose")).isZero();
     assertThat(out.toString()).contains("\"from\" : \"default\"");
-    assertThat(execute("config", "--explain", "peers.inbound")).isZero();
+    assertThat(execute("config", "explain", "peers.inbound")).isZero();
     assertThat(out.toString())
         .contains("FENCEWIRE_PEERS_INBOUND", "a whole number from 0 to 10000");
     out.getBuffer().setLength(0);
 
-    assertThat(execute("config", "--validate")).isZero();
-    assertThat(execute("config", "--validate", "-conf", "{\"pears\":3}")).isEqualTo(2);
+    assertThat(execute("config", "validate")).isZero();
+    assertThat(execute("config", "validate", "-conf", "{\"pears\":3}")).isEqualTo(2);
     assertThat(out.toString()).isEmpty();
     assertThat(err.toString().lines()).singleElement().asString().contains("pears = 3 is wrong");
   }
 
   @Test
   void aListOfPeersThatCanNotBeReadIsFoundBeforeTheStart() {
-    String conf = "{\"peers\":{\"admit\":\"listed\",\"listed\":\"no-such-list\"}}";
+    String conf = "{\"peers\":{\"admit\":\"listed\",\"allowlist\":\"no-such-list\"}}";
 
-    assertThat(execute("config", "--validate", "-conf", conf)).isEqualTo(2);
+    assertThat(execute("config", "validate", "-conf", conf)).isEqualTo(2);
     assertThat(err.toString()).contains("no-such-list is wrong: there is no such file");
   }
 
@@ -244,7 +245,8 @@ class CommandParserTest {
           .startsWith("fencewire: '" + lost + "' ")
           .contains("LC_ALL=C.UTF-8");
     }
-    assertThat(CommandRun.of(Map.of("FENCEWIRE_NETWORK_NAME", lost), "config").err())
+    assertThat(CommandRun.of(Map.of("FENCEWIRE_NETWORK_NAME", lost), "config", "list")
+            .err())
         .startsWith("fencewire: FENCEWIRE_NETWORK_NAME = " + lost + " has characters")
         .contains("LC_ALL=C.UTF-8");
   }

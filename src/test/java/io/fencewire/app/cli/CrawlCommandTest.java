@@ -53,8 +53,7 @@ class CrawlCommandTest {
   void aChainOfNodesIsWalkedFromItsEnd(Transport transport) {
     chain(4, transport);
 
-    String table =
-        done("--crawl", address(0), "--network-name", "chained", "--transport", word(transport));
+    String table = done(address(0), "--network-name", "chained", "--transport", word(transport));
 
     List<String> lines = table.lines().toList();
     assertThat(lines.get(0)).matches("ADDRESS +PEER +TYPE +VERSION +HEIGHT +RTT +PEERS +WHY");
@@ -73,7 +72,7 @@ class CrawlCommandTest {
       deploy(i, NetworkProfile.ALEO_TESTNET.keys().create(new SecureRandom()), aleo(i));
     }
 
-    List<JsonObject> lines = done("--crawl", address(1), "--network", "aleo-testnet", "--json")
+    List<JsonObject> lines = done(address(1), "--network", "aleo-testnet", "--json")
         .lines()
         .map(JsonObject::new)
         .toList();
@@ -105,7 +104,7 @@ class CrawlCommandTest {
     String key = folder.resolve("visitor.key").toString();
     String identity = CommandRun.of(Map.of(), "keygen", "--out", key).out().strip();
 
-    done("--crawl", address(0), "--network-name", "chained", "--key", key, "--full");
+    done(address(0), "--network-name", "chained", "--key-file", key, "--full");
     PeerConnection visitor = events.next(PeerEvent.Connected.class).connection();
     assertThat(visitor.peer().toString()).isEqualTo(identity);
     assertThat(visitor.address().port()).isZero();
@@ -113,7 +112,7 @@ class CrawlCommandTest {
     assertThat(end.reason()).isEqualTo(CloseReason.REQUESTED);
     assertThat(end.origin()).isEqualTo(CloseOrigin.PEER);
 
-    done("--crawl", address(0), "--network-name", "chained");
+    done(address(0), "--network-name", "chained");
     assertThat(events.next(PeerEvent.Connected.class).connection().peer())
         .isNotEqualTo(visitor.peer());
   }
@@ -122,7 +121,7 @@ class CrawlCommandTest {
   void whatIsLeftOutForTheLimitIsCounted() {
     chain(3, Transport.TLS);
     CommandRun run =
-        run("--crawl", address(0), "--network-name", "chained", "--limit", "1", "--json", "--full");
+        run(address(0), "--network-name", "chained", "--limit", "1", "--json", "--full");
     assertThat(run.code()).isZero();
     assertThat(run.out().lines()).hasSize(1);
     assertThat(run.err().strip()).isEqualTo("1 reached, 0 not reached, 1 known and not visited");
@@ -131,14 +130,14 @@ class CrawlCommandTest {
   @Test
   void whereNobodyIsReachedTheReasonIsListedAndItFails() {
     chain(1, Transport.TLS);
-    CommandRun other = run("--crawl", address(0), "--network-name", "another");
+    CommandRun other = run(address(0), "--network-name", "another");
     assertThat(other.code()).isEqualTo(1);
     assertThat(other.out()).contains(address(0), "other_network: its network is");
     assertThat(other.err().strip())
-        .isEqualTo("fencewire peers failed: no node of the network was reached");
+        .isEqualTo("fencewire peer crawl failed: no node of the network was reached");
 
     CommandRun plain =
-        run("--crawl", address(0), "--network-name", "chained", "--transport", "plain", "--json");
+        run(address(0), "--network-name", "chained", "--transport", "plain", "--json");
     assertThat(plain.code()).isEqualTo(1);
     JsonObject line = new JsonObject(plain.out());
     assertThat(line.getBoolean("reached")).isFalse();
@@ -150,23 +149,20 @@ class CrawlCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--crawl                             | Missing required parameter for option '--crawl'",
-        "--limit 3                           | Missing required argument(s): --crawl",
-        "--crawl 4130                        | '''4130'' has no port'",
-        "--crawl 127.0.0.1:0                 | port 0 can't be dialled",
-        "--crawl a:1 --network mainnet       | one of [fencewire, aleo-mainnet",
-        "--crawl a:1 --network aleo-devnet   | network.genesis",
-        "--crawl a:1 --network aleo-canary --network-name x      | network.name = x is wrong",
-        "--crawl a:1 --network aleo-canary --transport tls       | listen.transport = tls is wrong",
-        "--crawl a:1 --network-genesis 00    | network.genesis = 00 is wrong",
-        "--crawl a:1 --limit 0               | --limit must be 1 to 20000, not 0",
-        "--crawl a:1 --for 30                | is not a duration such as",
-        "--crawl a:1 --for 2d                | --for must be 1s to 24h",
-        "--crawl a:1 --for 48h               | --for must be 1s to 24h",
-        "--crawl a:1 --at-once 99            | --at-once must be 1 to 32, not 99",
-        "--crawl a:1 --key no-such           | --key-file = no-such is wrong: there is no such file",
-        "--crawl a:1 --node alpha            | --node has no effect beside it",
-        "--crawl a:1 --admin b:2 --explain c | --admin, --explain have no effect beside it",
+        "--limit 3                   | Missing required parameter: 'ADDRESS'",
+        "4130                        | '''4130'' has no port'",
+        "127.0.0.1:0                 | port 0 can't be dialled",
+        "a:1 --network mainnet       | one of [fencewire, aleo-mainnet",
+        "a:1 --network aleo-devnet   | network.genesis",
+        "a:1 --network aleo-canary --network-name x      | network.name = x is wrong",
+        "a:1 --network aleo-canary --transport tls       | listen.transport = tls is wrong",
+        "a:1 --network-genesis 00    | network.genesis = 00 is wrong",
+        "a:1 --limit 0               | --limit must be 1 to 20000, not 0",
+        "a:1 --for 30                | is not a duration such as",
+        "a:1 --for 2d                | --for must be 1s to 24h",
+        "a:1 --for 48h               | --for must be 1s to 24h",
+        "a:1 --at-once 99            | --at-once must be 1 to 32, not 99",
+        "a:1 --key-file no-such      | --key-file = no-such is wrong: there is no such file",
       })
   void whatCannotBeMeantIsNamedInOneLine(String line, String words) {
     CommandRun run = run(line.split(" +"));
@@ -192,7 +188,7 @@ class CrawlCommandTest {
 
   private static CommandRun run(String... args) {
     List<String> all = new ArrayList<>(List.of(args));
-    all.add(0, "peers");
+    all.addAll(0, List.of("peer", "crawl"));
     return CommandRun.of(Map.of(), all.toArray(String[]::new));
   }
 
@@ -219,7 +215,7 @@ class CrawlCommandTest {
   private static NodeOptions aleo(int number) {
     return NodeOptions.fromJson(new JsonObject()
         .put("node", "node" + number)
-        .put("network", new JsonObject().put("profile", "aleo-testnet"))
+        .put("network", new JsonObject().put("protocol", "aleo-testnet"))
         .put("listen", new JsonObject().put("port", 0))
         .mergeIn(IdleNode.wishes()));
   }

@@ -129,7 +129,7 @@ class DialCommandsTest {
     String asAnna = " --invitation " + invited.out().strip();
     assertThat(succeed("request --topic stock milk" + asAnna)).isEqualTo("7");
     assertThat(succeed("request " + address + " stock milk" + asAnna)).isEqualTo("7");
-    assertThat(succeed("peers --full --crawl " + address + asAnna))
+    assertThat(succeed("peer crawl --full " + address + asAnna))
         .contains(hub.identity().toString());
 
     assertThat(succeed("member remove anna")).contains("anna is removed", "answered: first");
@@ -325,7 +325,7 @@ class DialCommandsTest {
     "member list --proxy 127.0.0.1:1:till:sesame, FENCEWIRE_PROXY_PASSWORD",
     "member list --proxy-password sesame, FENCEWIRE_PROXY_PASSWORD",
     "role list --proxy http://till:sesame@127.0.0.1:1, Unknown option",
-    "peers --crawl hub.invalid:1 --proxy 127.0.0.1, has no port",
+    "peer crawl hub.invalid:1 --proxy 127.0.0.1, has no port",
     "request --topic a b --proxy 127.0.0.1:1, --proxy has no effect",
     "publish a b --proxy 127.0.0.1:1, give --bootstrap",
     "network create shops --bootstrap wss://till:sesame@hub.invalid, no user name",

@@ -99,7 +99,7 @@ class DoctorCommandTest {
     assertThat(CommandRun.of(Map.of(), "doctor", "--offline", "--accept", "one-hob")
             .err())
         .contains("one-hub");
-    assertThat(CommandRun.of(Map.of(), "doctor", "--folder", path("")).err())
+    assertThat(CommandRun.of(Map.of(), "doctor", "--owner", path("")).err())
         .contains("no owner.key");
     assertThat(CommandRun.of(Map.of(), "doctor", "-conf", "{\"pears\":1}").code())
         .isEqualTo(2);
@@ -228,7 +228,7 @@ class DoctorCommandTest {
         "127.0.0.1:" + first.adminPort(),
         "--data",
         path("hub1"),
-        "--folder",
+        "--owner",
         path("shops")
       };
       expect(
@@ -239,7 +239,7 @@ class DoctorCommandTest {
           "role-all-rights",
           "no-hub-role",
           "root-key-online");
-      assertThat(ids(doctor("--folder", path("shops"))))
+      assertThat(ids(doctor("--owner", path("shops"))))
           .contains("policy-format", "root-key-online");
 
       fix(hub, "policy-format");

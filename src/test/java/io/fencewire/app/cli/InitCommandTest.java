@@ -204,7 +204,7 @@ class InitCommandTest {
         .doesNotContain("warning");
     assertThat(run("member invite anna --offline --owner new").err())
         .contains("warning: role 'member' has all rights");
-    assertThat(run("member invite ben --offline --folder new --role hub").err())
+    assertThat(run("member invite ben --offline --owner new --role hub").err())
         .contains("password")
         .doesNotContain("warning");
   }

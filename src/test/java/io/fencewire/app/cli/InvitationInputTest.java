@@ -35,7 +35,7 @@ class InvitationInputTest {
             "shops",
             "--bootstrap",
             "127.0.0.1:1",
-            "--folder",
+            "--owner",
             folder.resolve("shops").toString())
         .out()
         .strip();
@@ -60,10 +60,10 @@ class InvitationInputTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "config",
+        "config list",
         "config --verbose",
-        "config --validate",
-        "config --explain network.invitation"
+        "config validate",
+        "config explain network.invitation"
       })
   void configMasksIt(String line) {
     for (CommandRun run : List.of(
@@ -96,10 +96,10 @@ class InvitationInputTest {
         "-conf CONF:invitation,x{",
         "-conf {\"INV\":1}",
         "config -conf CONF:name",
-        "config --explain INV",
+        "config explain INV",
         "config INV",
         "help INV",
-        "peers --invitaton INV",
+        "peer list --invitaton INV",
         "publish --bootstrap INV a b",
         "subscribe a --data INV",
         "receive --invitation INV",
@@ -110,8 +110,8 @@ class InvitationInputTest {
         "request --invitation INV --invitation INV",
         "member INV",
         "member add INV anna",
-        "member list --folder INV",
-        "network recover --folder INV --root INV",
+        "member list --owner INV",
+        "network recover --owner INV --root INV",
         "network create INV --bootstrap 127.0.0.1:1"
       })
   @Tag("slow")
@@ -155,7 +155,7 @@ class InvitationInputTest {
       strings = {
         "",
         "request --invitation ",
-        "peers --crawl 127.0.0.1:1 --invitation ",
+        "peer crawl 127.0.0.1:1 --invitation ",
         "member invite "
       })
   void piecesThatAShellHasSplitAreNotQuoted(String start) {
@@ -221,7 +221,7 @@ class InvitationInputTest {
 
     for (Map<String, String> environment : List.of(invited, stored)) {
       for (CommandRun run :
-          List.of(CommandRun.of(environment), CommandRun.of(environment, "config", "--validate"))) {
+          List.of(CommandRun.of(environment), CommandRun.of(environment, "config", "validate"))) {
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains("set admin.tokenFile");
       }

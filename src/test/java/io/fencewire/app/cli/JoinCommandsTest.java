@@ -61,7 +61,7 @@ class JoinCommandsTest {
   void aNodeWithoutADirectoryHasTheMessageAndReplaysIt() {
     Node node = await(Fencewire.start(vertx));
     String join = " --bootstrap " + node.address();
-    succeed("publish news one --key a" + join);
+    succeed("publish news one --message-key a" + join);
     assertThat(succeed("subscribe news --from-start --once --headers" + join).lines())
         .containsExactly("[key=a] one");
     await(Future.all(IntStream.range(0, 900)

@@ -44,10 +44,10 @@ class ListCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "topics, topics, no topics",
-    "readers, readers, no readers on this node; it does not know those of other nodes",
-    "tables, tables, no tables",
-    "readers dead-letters a b, deadLetters, no dead letters"
+    "topic list, topics, no topics",
+    "reader list, readers, no readers on this node; it does not know those of other nodes",
+    "table list, tables, no tables",
+    "reader dead-letters a b, deadLetters, no dead letters"
   })
   void anEmptyListSaysSo(String line, String field, String said) {
     respond(field, true);
@@ -60,7 +60,7 @@ class ListCommandsTest {
     respond("topics", false, topic("a b+c"));
     respond("topics", true, topic("価格表一覧"));
 
-    assertThat(run("topics").out().lines())
+    assertThat(run("topic list").out().lines())
         .containsExactly(
             "TOPIC       MESSAGES  SIZE    OLDEST  NEWEST  KEEP    KEEP-FOR  RULE  SYNC  REPLICAS",
             "a b+c       2         2.0KiB  -       0s      1.0MiB  1d0h      -     x     1",
@@ -71,20 +71,20 @@ class ListCommandsTest {
   @Test
   void anIncompleteListIsAnErrorAndIsNotPrinted() {
     respond("topics", false, topic("a"));
-    assertThat(run("topics"))
+    assertThat(run("topic list"))
         .matches(run -> run.code() == 1 && run.out().isEmpty() && run.err().contains("busy"));
 
     respond("topics", false, topic("a"));
     respond("topics", false, topic("a"));
-    assertThat(run("topics").err()).contains("incomplete list");
+    assertThat(run("topic list").err()).contains("incomplete list");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "topics, topics",
-    "readers, readers",
-    "tables, tables",
-    "readers dead-letters a b, deadLetters"
+    "topic list, topics",
+    "reader list, readers",
+    "table list, tables",
+    "reader dead-letters a b, deadLetters"
   })
   void noControlCharacterIsPrinted(String line, String field) {
     JsonObject entry = topic(HOSTILE);
@@ -105,21 +105,21 @@ class ListCommandsTest {
   void optionsWorkBeforeAndAfterTheActionOfReaders() {
     responses.add(JsonObject.of("count", 2));
 
-    CommandRun run = run("readers --node beta --json retry a b --all");
+    CommandRun run = run("reader --node beta --json retry a b --all");
 
     assertThat(new JsonObject(run.out()).getInteger("count")).isEqualTo(2);
     assertThat(requests)
         .containsExactly(
             "/api/v1/readers/retry?node=beta {\"topic\":\"a\",\"as\":\"b\",\"all\":true}");
-    assertThat(run("readers --timeout 1ms seek a b end").err()).contains("--timeout must be");
+    assertThat(run("reader --timeout 1ms seek a b end").err()).contains("--timeout must be");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "readers discard a b, either the ID",
-    "readers discard a b 1 --all, either the ID",
-    "readers seek a b, 'TO'",
-    "readers sek a b end, did you mean 'seek'",
+    "reader discard a b, either the ID",
+    "reader discard a b 1 --all, either the ID",
+    "reader seek a b, 'TO'",
+    "reader sek a b end, did you mean 'seek'",
     "dead-letters a b, did you mean 'reader dead-letters'"
   })
   void anUnclearChangeIsNotSent(String line, String said) {
@@ -133,7 +133,7 @@ class ListCommandsTest {
   @Test
   void anUnknownDeadLetterIsAFailure() {
     responses.add(JsonObject.of("count", 0));
-    CommandRun run = run("readers discard a b 7");
+    CommandRun run = run("reader discard a b 7");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())

@@ -28,7 +28,7 @@ class MainVerticleTest {
         NodeOptions.fromJson(JsonObject.of(
             "key", folder.resolve("node.key").toString(),
             "listen", JsonObject.of("port", 0),
-            "peers", JsonObject.of("book", ""),
+            "peers", JsonObject.of("addressBook", ""),
             "server", JsonObject.of("loops", servers))),
         AdminOptions.at(0),
         true);

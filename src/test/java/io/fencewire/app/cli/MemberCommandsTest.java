@@ -116,22 +116,23 @@ class MemberCommandsTest {
     succeed("role set till --request stock");
     String invitation = succeed("member invite anna --role till");
 
-    assertThat(
-            succeed("request --invitation " + invitation + " --key " + key + " --topic stock milk"))
+    assertThat(succeed(
+            "request --invitation " + invitation + " --key-file " + key + " --topic stock milk"))
         .isEqualTo("7");
     assertThat(succeed("member pin anna")).contains("pinned: " + identity);
-    assertThat(
-            succeed("request --key " + key + " --peer " + network.hub.identity() + " stock milk"))
+    assertThat(succeed(
+            "request --key-file " + key + " --peer " + network.hub.identity() + " stock milk"))
         .isEqualTo("7");
-    CommandRun denied = run("request --key " + key + " --topic prices milk");
+    CommandRun denied = run("request --key-file " + key + " --topic prices milk");
     assertThat(denied.code()).isEqualTo(1);
     assertThat(denied.err()).contains("role 'till' of member 'anna' may not request on 'prices'");
 
     succeed("member suspend " + identity);
-    assertThat(run("request --key " + key + " --topic stock milk").code()).isEqualTo(1);
+    assertThat(run("request --key-file " + key + " --topic stock milk").code()).isEqualTo(1);
     succeed("member resume anna");
     succeed("member role anna relay");
-    assertThat(run("request --key " + key + " --topic stock milk").err()).contains("role 'relay'");
+    assertThat(run("request --key-file " + key + " --topic stock milk").err())
+        .contains("role 'relay'");
   }
 
   @Test
@@ -145,7 +146,7 @@ class MemberCommandsTest {
             .out()
             .strip())
         .isEqualTo("7");
-    CommandRun crawl = CommandRun.of(environment, "peers", "--crawl", hub, "--full");
+    CommandRun crawl = CommandRun.of(environment, "peer", "crawl", hub, "--full");
     assertThat(crawl.code()).as(crawl.toString()).isZero();
     assertThat(crawl.out()).contains(network.hub.identity().toString());
     assertThat(
@@ -161,13 +162,13 @@ class MemberCommandsTest {
     String request = "request --topic stock milk --invitation "
         + succeed("member add " + succeed("keygen --out " + key) + " bob");
 
-    assertThat(succeed(request + " --key " + key)).isEqualTo("7");
+    assertThat(succeed(request + " --key-file " + key)).isEqualTo("7");
     assertThat(run(request).code()).isEqualTo(1);
   }
 
   @Test
   void aRecoveryIntoANewFolderNamesTheApproval() {
-    String recover = "network recover --root owner/root.key --folder new";
+    String recover = "network recover --root owner/root.key --owner new";
     CommandRun asked = run(recover);
     Matcher hint =
         Pattern.compile("hint: to approve it, add (--approve \\w+)").matcher(asked.err());

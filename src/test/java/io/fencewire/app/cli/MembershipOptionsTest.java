@@ -27,7 +27,7 @@ class MembershipOptionsTest {
         "127.0.0.1:" + PortAllocator.reserve(),
         "stock",
         "milk",
-        "--key",
+        "--key-file",
         key.toString());
 
     assertThat(run.err()).contains("has no membership", "--invitation", "To leave the network");

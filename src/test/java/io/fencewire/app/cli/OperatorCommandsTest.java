@@ -41,11 +41,11 @@ class OperatorCommandsTest {
 
   @Test
   void peersAreListedInColumns() {
-    assertThat(done("peers")).isEqualTo("no connections");
+    assertThat(done("peer", "list")).isEqualTo("no connections");
     String token = done("connect", nodes.betaAddress());
     String beta = nodes.betaId().toString();
 
-    List<String> lines = done("peers").lines().toList();
+    List<String> lines = done("peer", "list").lines().toList();
     assertThat(lines).hasSize(2);
     assertThat(lines.get(0))
         .matches("TOKEN +PEER +ADDRESS +DIRECTION +STATE +AGE +RTT +IN +OUT +QUEUED +PATH");
@@ -55,8 +55,8 @@ class OperatorCommandsTest {
         .hasSize(11);
     assertThat(lines.get(1).indexOf("outbound")).isEqualTo(lines.get(0).indexOf("DIRECTION"));
     assertThat(lines.get(1)).containsPattern(" [0-9]+s +([0-9.]+ms|-) +[0-9.]+(B|KiB) ");
-    assertThat(done("peers", "--full")).contains(token, beta);
-    assertThat(done("peers", "--node", "beta")).contains("inbound");
+    assertThat(done("peer", "list", "--full")).contains(token, beta);
+    assertThat(done("peer", "list", "--node", "beta")).contains("inbound");
   }
 
   @Test
@@ -64,9 +64,9 @@ class OperatorCommandsTest {
     String token =
         new JsonObject(done("connect", nodes.betaAddress(), "--json")).getString("token");
 
-    JsonObject peers = new JsonObject(done("peers", "--json"));
+    JsonObject peers = new JsonObject(done("peer", "list", "--json"));
     assertThat(peers.getJsonArray("peers").getJsonObject(0).getString("token")).isEqualTo(token);
-    assertThat(new JsonObject(done("peers", "--json", "--explain", token)).getString("peer"))
+    assertThat(new JsonObject(done("peer", "explain", "--json", token)).getString("peer"))
         .isEqualTo(nodes.betaId().toString());
     assertThat(new JsonObject(done("disconnect", "--json", token)))
         .isEqualTo(new JsonObject().put("outcome", "written"));
@@ -84,7 +84,7 @@ class OperatorCommandsTest {
 
     assertThat(refused(1, "disconnect", brief(first))).contains("no connection has the token");
     assertThat(refused(1, "disconnect", first)).contains("stale: the connection with this token");
-    assertThat(done("peers", "--full")).contains(second);
+    assertThat(done("peer", "list", "--full")).contains(second);
     assertThat(done("disconnect", second)).isEqualTo("disconnected " + second);
   }
 
@@ -102,13 +102,13 @@ class OperatorCommandsTest {
   void whyAConnectionEndedIsTold() {
     String token = done("connect", nodes.betaAddress());
     String beta = nodes.betaId().toString();
-    assertThat(done("peers", "--explain", brief(token))).contains("outbound and live");
+    assertThat(done("peer", "explain", brief(token))).contains("outbound and live");
     done("disconnect", token);
     nodes.nextEnd();
 
     refused(1, "disconnect", token);
 
-    List<String> story = done("peers", "--explain", beta.substring(0, 8))
+    List<String> story = done("peer", "explain", beta.substring(0, 8))
         .lines()
         .filter(line -> !line.contains("ping was refused")) // one may have come too late
         .toList();
@@ -127,10 +127,10 @@ class OperatorCommandsTest {
 
     String alpha = nodes.alphaId().toString();
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    CommandRun told = run("peers", "--node", "beta", "--explain", alpha);
+    CommandRun told = run("peer", "explain", "--node", "beta", alpha);
     while (!told.out().contains("disconnected")) {
       assertThat(System.nanoTime() - end).as("within 20 s: %s", told).isNegative();
-      told = run("peers", "--node", "beta", "--explain", alpha);
+      told = run("peer", "explain", "--node", "beta", alpha);
     }
     assertThat(told.out())
         .startsWith(alpha + ": There is no connection.")
@@ -211,14 +211,14 @@ class OperatorCommandsTest {
         "1 | ban 00000000 1h            | no identity or token that begins with '00000000'",
         "2 | ban " + ZEROS + ZEROS + " 500ms | seconds must be",
         "2 | ban 00000000 soon          | is not a duration",
-        "2 | peers --explain abc        | of which 8 are enough",
-        "1 | peers --explain 00000000   | no identity or token that begins with '00000000'",
-        "2 | peers --node gamma         | known are [alpha, beta]",
-        "2 | peers --timeout 1ms        | 100ms to 1h",
+        "2 | peer explain abc           | of which 8 are enough",
+        "1 | peer explain 00000000      | no identity or token that begins with '00000000'",
+        "2 | peer list --node gamma     | known are [alpha, beta]",
+        "2 | peer list --timeout 1ms    | 100ms to 1h",
         "2 | log io.fencewire           | a LEVEL is missing",
         "2 | log io.fencewire loud      | level must be one of [off, error",
         "2 | log io.vertx debug         | must be root, io.fencewire or",
-        "2 | peers more                 | see 'fencewire peers --help'",
+        "2 | peer list more             | see 'fencewire peer list --help'",
       })
   void whatIsRefusedIsSaidInTheWordsOfTheNode(int code, String line, String words) {
     assertThat(refused(code, line.split(" "))).contains(words);
@@ -228,18 +228,19 @@ class OperatorCommandsTest {
   void theEnvironmentThatPlacesThePortLeadsToIt() {
     String port = String.valueOf(admin.port());
     var everywhere = Map.of("FENCEWIRE_ADMIN_HOST", "0.0.0.0", "FENCEWIRE_ADMIN_PORT", port);
-    assertThat(CommandRun.of(everywhere, "peers"))
+    assertThat(CommandRun.of(everywhere, "peer", "list"))
         .isEqualTo(new CommandRun(0, "no connections\n", ""));
-    assertThat(CommandRun.of(Map.of("FENCEWIRE_ADMIN_PORT", "x"), "peers").err())
+    assertThat(
+            CommandRun.of(Map.of("FENCEWIRE_ADMIN_PORT", "x"), "peer", "list").err())
         .contains("FENCEWIRE_ADMIN_PORT = x is wrong");
-    CommandRun any = CommandRun.of(Map.of("FENCEWIRE_ADMIN_PORT", "0"), "peers");
+    CommandRun any = CommandRun.of(Map.of("FENCEWIRE_ADMIN_PORT", "0"), "peer", "list");
     assertThat(any.code()).isEqualTo(2);
     assertThat(any.err()).contains("FENCEWIRE_ADMIN_PORT = 0", "--admin");
   }
 
   @Test
   void helpAndCompletionKnowThem() {
-    assertThat(done("peers", "--help")).contains("127.0.0.1:4180", "--explain", "Default: 30s");
+    assertThat(done("peer", "list", "--help")).contains("127.0.0.1:4180", "Default: 30s");
     String completion = CommandRun.of(Map.of(), "generate-completion").out();
     assertThat(completion).contains("peer", "publish", "disconnect", "--admin");
   }
@@ -262,7 +263,7 @@ class OperatorCommandsTest {
 
   private CommandRun run(String... args) {
     List<String> all = new ArrayList<>(List.of(args));
-    all.addAll(1, List.of("--admin", admin.toString()));
+    all.addAll(args[0].equals("peer") ? 2 : 1, List.of("--admin", admin.toString()));
     return CommandRun.of(Map.of(), all.toArray(String[]::new));
   }
 

@@ -54,7 +54,7 @@ class OwnerFolderCommandsTest {
     run("network create two --bootstrap 127.0.0.1:1");
 
     assertThat(run("role list").err()).contains("several networks here: [one, two]", "--owner");
-    assertThat(run("role list --json --folder two").out()).contains("\"two\"");
+    assertThat(run("role list --json --owner two").out()).contains("\"two\"");
     assertThat(CommandRun.in(folder.resolve("two"), "role", "list", "--json").out())
         .contains("\"two\"");
   }

@@ -9,7 +9,7 @@ import io.fencewire.Node;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.MessageRejectedException;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
@@ -56,27 +56,27 @@ class ReadersCommandTest {
         .read(
             TOPIC,
             READER,
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             order -> isFixed.get() ? Future.succeededFuture() : Future.failedFuture("no paper"));
     awaitDeadLetters(2);
 
-    assertThat(done("topics")).containsPattern("\\Q" + TOPIC + "\\E +2 +\\d+B ");
-    assertThat(done("tables")).containsPattern("stock +- +0 ");
-    assertThat(done("readers", "dead-letters", TOPIC, READER))
+    assertThat(done("topic", "list")).containsPattern("\\Q" + TOPIC + "\\E +2 +\\d+B ");
+    assertThat(done("table", "list")).containsPattern("stock +- +0 ");
+    assertThat(done("reader", "dead-letters", TOPIC, READER))
         .hasLineCount(3)
         .containsSubsequence(one, "failed", "no paper", "one", two);
-    assertThat(run("readers", "dead-letters", TOPIC, "biling").code()).isNotZero();
-    assertThat(run("readers", "seek", TOPIC, "biling", "end").code()).isNotZero();
-    assertThat(run("readers", "seek", TOPIC, READER, "soon").err()).contains("start, end");
+    assertThat(run("reader", "dead-letters", TOPIC, "biling").code()).isNotZero();
+    assertThat(run("reader", "seek", TOPIC, "biling", "end").code()).isNotZero();
+    assertThat(run("reader", "seek", TOPIC, READER, "soon").err()).contains("start, end");
 
     isFixed.set(true);
-    assertThat(done("readers", "discard", TOPIC, READER, one)).isEqualTo("1 dead letter discarded");
-    assertThat(done("readers", "retry", TOPIC, READER, "--all"))
+    assertThat(done("reader", "discard", TOPIC, READER, one)).isEqualTo("1 dead letter discarded");
+    assertThat(done("reader", "retry", TOPIC, READER, "--all"))
         .isEqualTo("1 dead letter will be retried");
     awaitDeadLetters(0);
 
     isFixed.set(false);
-    assertThat(done("readers", "seek", TOPIC, READER, "start")).startsWith("moved reader billing");
+    assertThat(done("reader", "seek", TOPIC, READER, "start")).startsWith("moved reader billing");
     awaitDeadLetters(2);
   }
 
@@ -85,15 +85,15 @@ class ReadersCommandTest {
   void anOperatorFindsWhatARuleWaitsForAndDeletesThatReader() {
     Node node = start();
     var reader = await(node.network().read("jobs", READER, job -> Future.succeededFuture()));
-    assertThat(run("readers", "delete", "jobs", READER).err()).contains("is running");
+    assertThat(run("reader", "delete", "jobs", READER).err()).contains("is running");
     await(reader.cancel());
-    assertThat(done("rules")).isEqualTo("'jobs' is 0 % full, and waits for nothing");
+    assertThat(done("rule", "list")).isEqualTo("'jobs' is 0 % full, and waits for nothing");
     done("publish", "jobs", "one");
     Patience.until(
-        () -> done("rules").endsWith("waits for the reader 'billing' (1 message on 'jobs')"),
-        () -> done("rules"));
-    assertThat(run("readers", "delete", "jobs", "biling").err()).contains("has no reader");
-    assertThat(done("readers", "delete", "jobs", READER)).startsWith("deleted reader billing");
+        () -> done("rule", "list").endsWith("waits for the reader 'billing' (1 message on 'jobs')"),
+        () -> done("rule", "list"));
+    assertThat(run("reader", "delete", "jobs", "biling").err()).contains("has no reader");
+    assertThat(done("reader", "delete", "jobs", READER)).startsWith("deleted reader billing");
     assertThat(await(node.network().readers())).isEmpty();
   }
 
@@ -109,7 +109,7 @@ class ReadersCommandTest {
         "agent:http://a:1\u001b[2J",
         "open",
         "--HEADER=Empty;",
-        "--key",
+        "--message-key",
         "7",
         "--ttl",
         "5m");
@@ -129,11 +129,11 @@ class ReadersCommandTest {
         .read(
             "doors",
             READER,
-            new Reading().setMaxAttempts(1),
+            new ReaderOptions().setMaxAttempts(1),
             door -> Future.failedFuture(
                 new MessageRejectedException("the door of locker 17 is jammed")));
     awaitDeadLetters(2);
-    assertThat(done("readers", "dead-letters", "doors", READER))
+    assertThat(done("reader", "dead-letters", "doors", READER))
         .contains("Agent: 007", "the door of locker 17 is jammed")
         .doesNotContain("\u001b");
 
@@ -172,15 +172,18 @@ class ReadersCommandTest {
 
     node.network()
         .topics(TopicPattern.of("orders.*"))
-        .read(READER, new Reading().setMaxAttempts(1), order -> Future.failedFuture("no paper"));
+        .read(
+            READER,
+            new ReaderOptions().setMaxAttempts(1),
+            order -> Future.failedFuture("no paper"));
     awaitDeadLetters(2);
-    assertThat(done("readers")).contains("--pattern orders.*");
-    assertThat(done("topics")).doesNotContain("fencewire");
-    assertThat(done("readers", "dead-letters", "--pattern", "orders.*", READER))
+    assertThat(done("reader", "list")).contains("--pattern orders.*");
+    assertThat(done("topic", "list")).doesNotContain("fencewire");
+    assertThat(done("reader", "dead-letters", "--pattern", "orders.*", READER))
         .contains("orders.eu", "orders.us");
-    assertThat(done("readers", "discard", "--pattern", "orders.*", READER, "--all"))
+    assertThat(done("reader", "discard", "--pattern", "orders.*", READER, "--all"))
         .startsWith("2 ");
-    done("readers", "seek", "--pattern", "orders.*", READER, "start");
+    done("reader", "seek", "--pattern", "orders.*", READER, "start");
     awaitDeadLetters(2);
   }
 
@@ -204,7 +207,7 @@ class ReadersCommandTest {
             "instances",
             JsonArray.of(hub)))));
     String id = done("publish", "orders.eu", "tea");
-    assertThat(done("groups", "members", READER)).isEqualTo("no members");
+    assertThat(done("group", "members", READER)).isEqualTo("no members");
     await(node.network()
         .topics(TopicPattern.of("orders.*"))
         .consume(
@@ -213,30 +216,30 @@ class ReadersCommandTest {
             order -> Future.failedFuture("no paper")));
     awaitDeadLetters(1);
 
-    assertThat(done("groups")).containsPattern("billing +\\Qorders.* (pattern)\\E +1 +0 +1");
-    assertThat(done("groups", "members", READER)).containsPattern(hub + " +- +0 +0");
-    assertThat(done("groups", "dead-letters", READER)).contains(id, "no paper", "orders.eu");
-    assertThat(run("groups", "seek", "biling", "end").err()).contains("no group 'biling'", READER);
-    assertThat(done("groups", "discard", READER, id)).isEqualTo("1 dead letter discarded");
-    assertThat(done("groups", "seek", READER, "start")).isEqualTo("moved group billing to start");
+    assertThat(done("group", "list")).containsPattern("billing +\\Qorders.* (pattern)\\E +1 +0 +1");
+    assertThat(done("group", "members", READER)).containsPattern(hub + " +- +0 +0");
+    assertThat(done("group", "dead-letters", READER)).contains(id, "no paper", "orders.eu");
+    assertThat(run("group", "seek", "biling", "end").err()).contains("no group 'biling'", READER);
+    assertThat(done("group", "discard", READER, id)).isEqualTo("1 dead letter discarded");
+    assertThat(done("group", "seek", READER, "start")).isEqualTo("moved group billing to start");
     awaitDeadLetters(1);
-    assertThat(done("groups", "retry", READER, "--all")).isEqualTo("1 dead letter will be retried");
+    assertThat(done("group", "retry", READER, "--all")).isEqualTo("1 dead letter will be retried");
   }
 
   @Test
   void groupsNamesTheMessageThatBlocks() {
     Node node = start(new FencewireOptions()
         .set("groups", JsonArray.of(JsonObject.of("name", READER, "topic", "orders"))));
-    String id = done("publish", "orders", "tea", "--key", "anna");
-    assertThat(done("groups")).hasLineCount(2);
+    String id = done("publish", "orders", "tea", "--message-key", "anna");
+    assertThat(done("group", "list")).hasLineCount(2);
     await(node.network()
         .topic("orders")
         .consume(
             READER,
             new ConsumerOptions().setHubs(node.identity()),
             order -> Future.failedFuture("no\npaper")));
-    Patience.until(() -> done("groups").contains("blocked"), () -> done("groups"));
-    assertThat(done("groups"))
+    Patience.until(() -> done("group", "list").contains("blocked"), () -> done("group", "list"));
+    assertThat(done("group", "list"))
         .hasLineCount(6)
         .containsSubsequence(
             "billing is blocked for 1 author:",
@@ -256,7 +259,7 @@ class ReadersCommandTest {
     done("publish", TOPIC, "one");
     done("publish", TOPIC, "two");
 
-    assertThat(done("readers", "seek", TOPIC, READER, "end"))
+    assertThat(done("reader", "seek", TOPIC, READER, "end"))
         .endsWith("to end, and skipped 2 unhandled messages");
   }
 
@@ -285,16 +288,18 @@ class ReadersCommandTest {
             .setName("shop")
             .setListen("127.0.0.1", 0)
             .setKeyFile(folder.resolve("key").toString())
-            .set("gossip.folder", folder.resolve("messages").toString())
-            .set("gossip.latest", JsonArray.of(JsonObject.of("topic", "stock", "key", "sku")))));
+            .set("storage.directory", folder.resolve("messages").toString())
+            .set(
+                "tables.definitions",
+                JsonArray.of(JsonObject.of("topic", "stock", "key", "sku")))));
   }
 
   private void awaitDeadLetters(int count) {
     long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    String readers = done("readers");
+    String readers = done("reader", "list");
     while (!readers.matches("(?s).*" + READER + " +0 +" + count + " +yes")) {
       assertThat(end - System.nanoTime()).as(readers).isPositive();
-      readers = done("readers");
+      readers = done("reader", "list");
     }
   }
 

@@ -103,13 +103,13 @@ class RecordCommandTest {
     CommandRun recorded = record(node, file);
     assertThat(recorded.code()).as(recorded.err()).isZero();
     assertThat(recorded.out()).startsWith(Files.readAllLines(file).size() + " lines in " + file);
-    CommandRun replay = CommandRun.of(Map.of(), "replay", file.toString());
+    CommandRun replay = CommandRun.of(Map.of(), "flight", "show", file.toString());
     assertThat(replay.code()).as(replay.out()).isZero();
     return replay.out();
   }
 
   private CommandRun record(String node, Path file) {
     return CommandRun.of(
-        Map.of(), "record", "--admin", admin.toString(), "--node", node, file.toString());
+        Map.of(), "flight", "save", "--admin", admin.toString(), "--node", node, file.toString());
   }
 }

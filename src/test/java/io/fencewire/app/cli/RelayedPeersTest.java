@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +24,9 @@ class RelayedPeersTest {
   private final String hub = nodes.hub.identity().toString();
   private final String bob = nodes.bob.identity().toString();
 
-  private String done(String command, String... args) {
-    String[] all = new String[args.length + 3];
-    all[0] = command;
-    all[1] = "--admin";
-    all[2] = admin;
-    System.arraycopy(args, 0, all, 3, args.length);
+  private String done(String... args) {
+    String[] all =
+        Stream.concat(Stream.of(args), Stream.of("--admin", admin)).toArray(String[]::new);
     CommandRun run = CommandRun.of(Map.of(), all);
     assertThat(run.code()).as(run.toString()).isZero();
     return run.out();
@@ -43,14 +41,14 @@ class RelayedPeersTest {
   void theListSaysThroughWhichNodeAConnectionRuns() {
     await(nodes.ask());
 
-    String table = done("peers");
+    String table = done("peer", "list");
     assertThat(line(table, bob.substring(0, 8)))
         .containsPattern(" through " + hub.substring(0, 8) + " +outbound +live +[0-9]+s ")
         .endsWith("relayed (discovery.direct is off on this node)")
         .doesNotContain("0.0.0.0");
     assertThat(line(table, "  " + hub.substring(0, 8))).contains(nodes.hub.address());
-    assertThat(done("peers", "--full")).contains("through " + hub);
-    assertThat(done("peers", "--explain", bob))
+    assertThat(done("peer", "list", "--full")).contains("through " + hub);
+    assertThat(done("peer", "explain", bob))
         .contains("live, through the node " + hub)
         .containsPattern("connected +[0-9]+@[0-9a-f]+ +through " + hub.substring(0, 8));
   }
@@ -65,7 +63,7 @@ class RelayedPeersTest {
         .completion());
     await(nodes.ask());
 
-    JsonObject peers = new JsonObject(done("peers", "--json"));
+    JsonObject peers = new JsonObject(done("peer", "list", "--json"));
     assertThat(peers.getJsonArray("peers"))
         .map(JsonObject.class::cast)
         .extracting(peer -> peer.getString("peer") + " " + peer.getString("address") + " "
@@ -84,9 +82,9 @@ class RelayedPeersTest {
   void aFlightRecordTellsItToo(@TempDir Path folder) {
     await(nodes.ask());
     String file = folder.resolve("record").toString();
-    done("record", "--node", "bob", file);
+    done("flight", "save", "--node", "bob", file);
 
-    CommandRun told = CommandRun.of(Map.of(), "replay", file);
+    CommandRun told = CommandRun.of(Map.of(), "flight", "show", file);
     assertThat(told.code()).as(told.toString()).isZero();
     assertThat(told.out()).contains("accepted through " + hub);
   }

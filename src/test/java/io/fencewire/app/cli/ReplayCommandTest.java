@@ -191,7 +191,7 @@ class ReplayCommandTest {
   }
 
   private static CommandRun run(Path file, String... more) {
-    List<String> args = new ArrayList<>(List.of("replay", file.toString()));
+    List<String> args = new ArrayList<>(List.of("flight", "show", file.toString()));
     args.addAll(List.of(more));
     return CommandRun.of(Map.of(), args.toArray(new String[0]));
   }

@@ -54,7 +54,7 @@ class RequestByIdentityTest {
       delimiter = '|',
       value = {
         "2 | --peer {bob} a b c                      | --peer replaces ADDRESS",
-        "2 | --peer {bob} --key k a b                | --key-file has no effect beside --peer without",
+        "2 | --peer {bob} --key-file k a b           | --key-file has no effect beside --peer without",
         "2 | --peer {bob} --bootstrap {hub} --admin {admin} a b | --admin has no effect beside",
         "2 | --topic chess --bootstrap {hub} --data d e4 | --data has no effect beside --bootstrap",
         "2 | --bootstrap {hub} {hub} a b             | --bootstrap has no effect beside an ADDRESS",

@@ -120,7 +120,7 @@ class RequestCommandTest {
     String key = folder.resolve("a.key").toString();
     String identity = CommandRun.of(Map.of(), "keygen", "--out", key).out();
 
-    assertThat(request("who", "", "--key", key).out()).isEqualTo(identity);
+    assertThat(request("who", "", "--key-file", key).out()).isEqualTo(identity);
   }
 
   @Test
@@ -166,7 +166,7 @@ class RequestCommandTest {
       value = {
         "2 | nowhere chess e4              | '''nowhere'' has no port'",
         "2 | 127.0.0.1:1                   | TOPIC",
-        "2 | 127.0.0.1:1 a b --key /no/key | there is no such file",
+        "2 | 127.0.0.1:1 a b --key-file /no/key | there is no such file",
         "2 | 127.0.0.1:1 a b --timeout 1   | '''1'' is not a duration'",
         "2 | %s chess e4 --timeout 2h --transport plain      | timeout must be 1ms to 1h",
         "1 | 127.0.0.1:1 chess e4          | 127.0.0.1:1: the dial failed",

@@ -88,7 +88,7 @@ class RunCommandTest {
         StandardCharsets.UTF_16LE);
     Path data = folder.resolve("my data");
     Launch launch = launch(
-        Map.of("FENCEWIRE_GOSSIP_FOLDER", "elsewhere"),
+        Map.of("FENCEWIRE_STORAGE_DIRECTORY", "elsewhere"),
         "run",
         "--data=" + data,
         "--invitation=" + file,
@@ -126,7 +126,7 @@ class RunCommandTest {
     Path data = folder.resolve("hub");
 
     CommandRun run = CommandRun.of(
-        Map.of(), "config", "--preset=hub", "--name=north", "--data=" + data, "--verbose");
+        Map.of(), "config", "list", "--preset=hub", "--name=north", "--data=" + data, "--verbose");
 
     assertThat(run.out()).contains("preset hub", "north", "--name", "admin.token");
     assertThat(data).doesNotExist();
@@ -179,10 +179,10 @@ class RunCommandTest {
   @Test
   void aSavedConfigurationKeepsTheTimeoutsAdaptive() {
     Map<String, String> probe = Map.of("FENCEWIRE_SERVER_PROBE", "2s");
-    String saved = CommandRun.of(probe, "config").out();
+    String saved = CommandRun.of(probe, "config", "list").out();
     assertThat(new JsonObject(saved).getJsonObject("server").fieldNames())
-        .contains("probe", "dial")
-        .doesNotContain("handshake", "stall");
+        .contains("probe", "connectTimeout")
+        .doesNotContain("handshake", "writeTimeout");
   }
 
   @Test

@@ -58,7 +58,7 @@ class LatestTest {
         new FencewireOptions()
             .setName(name)
             .setKeyFile(folder.resolve(name + ".key").toString())
-            .set("gossip.folder", folder.resolve(name).toString())));
+            .set("storage.directory", folder.resolve(name).toString())));
   }
 
   private static Topic<JsonObject> prices(Node node) {

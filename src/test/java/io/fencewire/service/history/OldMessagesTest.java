@@ -46,7 +46,7 @@ class OldMessagesTest {
     return new FencewireOptions()
         .setName(name)
         .setKeyFile(folder.resolve(name + ".key").toString())
-        .set("gossip.folder", folder.resolve(name).toString());
+        .set("storage.directory", folder.resolve(name).toString());
   }
 
   private Node start(FencewireOptions options) {
@@ -73,7 +73,7 @@ class OldMessagesTest {
 
   /** Its disk alone has 50 messages. */
   private Node keeperOfOldMessages() {
-    Node keeper = start(keeping("keeper").set("gossip.journal", "1MiB"));
+    Node keeper = start(keeping("keeper").set("cache.maxBytes", "1MiB"));
     say(keeper, "old ", 50);
     forget(keeper);
     return keeper;
@@ -175,7 +175,7 @@ class OldMessagesTest {
     Node keeper = start(keeping("keeper"));
     say(keeper, "old ", 50);
     await(keeper.close());
-    keeper = start(keeping("keeper").set("gossip.journal", "1MiB"));
+    keeper = start(keeping("keeper").set("cache.maxBytes", "1MiB"));
     Node newcomer = start(new FencewireOptions());
     await(newcomer.network().connect(keeper.address()));
 
@@ -185,7 +185,7 @@ class OldMessagesTest {
 
   @Test
   void oneNodeGivesAsManyTopicsAtATimeAsAnotherOneAsksFor() {
-    Node keeper = start(keeping("keeper").set("gossip.journal", "1MiB"));
+    Node keeper = start(keeping("keeper").set("cache.maxBytes", "1MiB"));
     List<String> topics = IntStream.range(0, 12).mapToObj(i -> "room " + i).toList();
     topics.forEach(topic -> await(keeper.network().publish(topic, Buffer.buffer(topic))));
     forget(keeper);
@@ -247,8 +247,8 @@ class OldMessagesTest {
   @Test
   void theyComeFromANodeThatIsNoPeerWhenNobodyElseHasThem() {
     FencewireOptions small =
-        new FencewireOptions().set("gossip.journal", "1MiB").set("peers.dialled", 0);
-    Node keeper = start(keeping("keeper").set("gossip.journal", "1MiB").set("peers.dialled", 0));
+        new FencewireOptions().set("cache.maxBytes", "1MiB").set("peers.outbound", 0);
+    Node keeper = start(keeping("keeper").set("cache.maxBytes", "1MiB").set("peers.outbound", 0));
     Node between = start(small);
     await(keeper.network().connect(between.address()));
     List<Future<MessageId>> said = IntStream.range(0, 3_000)

@@ -49,7 +49,7 @@ class AbuseTest {
   @Test
   @Tag("slow")
   void aFreeRiderGetsEightStreamsAndTheRateOfTheRelay() {
-    Node relay = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", RATE)));
+    Node relay = await(Fencewire.start(vertx, new FencewireOptions().set("relay.rateLimit", RATE)));
     Outlaw rider = Outlaw.start(vertx, 1);
     Outlaw accomplice = Outlaw.start(vertx, 2);
     await(rider.network().connect(relay.address()));
@@ -123,8 +123,8 @@ class AbuseTest {
   @Tag("slow")
   void aVictimThatACardNamesIsDialledOnce() {
     // Neither relays, so no true route appears when the nodes discover each other.
-    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", 0)));
-    Node between = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", 0)));
+    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("relay.rateLimit", 0)));
+    Node between = await(Fencewire.start(vertx, new FencewireOptions().set("relay.rateLimit", 0)));
     Node liar = await(Fencewire.start(vertx, new FencewireOptions().set("peers.inbound", 0)));
     Node alice = await(Fencewire.start(vertx, new FencewireOptions().set("peers.inbound", 0)));
     await(between.network().connect(hub.address()));

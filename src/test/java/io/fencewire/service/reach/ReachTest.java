@@ -64,7 +64,7 @@ class ReachTest {
             .setBootstrap(peer.address())
             .set("server.handshake", "20s") // many at once, on a busy machine
             .set("peers.inbound", inbound)
-            .set("peers.dialled", 1)));
+            .set("peers.outbound", 1)));
     await(node.network().connect(peer.address()));
     await(node.network()
         .handle("sum", request -> Future.succeededFuture(Buffer.buffer("42 " + request.from()))));

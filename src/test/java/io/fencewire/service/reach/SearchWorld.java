@@ -35,7 +35,7 @@ final class SearchWorld {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** The defaults of peers.dialled and peers.inbound. */
+  /** The defaults of peers.outbound and peers.inbound. */
   private static final int DIALLED = 8;
 
   private static final int PLACES = 30;

@@ -26,7 +26,7 @@ public final class Clerk {
             vertx,
             new FencewireOptions()
                 .setKeyFile(folder.resolve("key").toString())
-                .set("gossip.folder", folder.resolve("messages").toString()))
+                .set("storage.directory", folder.resolve("messages").toString()))
         .onSuccess(node -> {
           boolean onlyBooks = Boolean.parseBoolean(args[1]);
           AtomicBoolean isAtWork = new AtomicBoolean(onlyBooks);

@@ -9,8 +9,8 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.ReaderStatus;
-import io.fencewire.api.Reading;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,7 +49,7 @@ class NamedReaderTest {
         .setName("billing")
         .setKeyFile(folder.resolve("billing.key").toString());
     if (onDisk) {
-      options.set("gossip.folder", folder.resolve("messages").toString());
+      options.set("storage.directory", folder.resolve("messages").toString());
     }
     return await(Fencewire.start(vertx, options));
   }
@@ -139,7 +139,7 @@ class NamedReaderTest {
   void aNewNameMayBeginWithWhatIsNew() {
     Node node = start(true);
     say(node, "old ", 20);
-    Reading fromNow = new Reading().setFromNow(true);
+    ReaderOptions fromNow = new ReaderOptions().setFromNow(true);
     await(node.network().read(TOPIC, "news", fromNow, this::book));
     while (await(node.network().readers()).isEmpty()) {}
     say(node, "new ", 5);

@@ -4,7 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Node;
-import io.fencewire.api.Asking;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -24,7 +24,8 @@ public final class RollingRestart {
   public static final int WORKERS = 4;
 
   private static final int LANES = 32;
-  private static final Asking ONCE = new Asking().setPatience(Duration.ofSeconds(15));
+  private static final PeerRequestOptions ONCE =
+      new PeerRequestOptions().setTimeout(Duration.ofSeconds(15));
 
   private final Node caller;
   private final Context context;

@@ -102,9 +102,9 @@ class RollingRestartTest {
     FencewireOptions options = new FencewireOptions()
         .setBootstrap(hub.address())
         .set("key", folder.resolve(name + ".key").toString())
-        .set("peers.dialled", 0);
+        .set("peers.outbound", 0);
     if (route == Route.ON_DEMAND) {
-      options.set("reach.card", "addresses");
+      options.set("discovery.advertise", "addresses");
     } else {
       options.set("peers.inbound", 0);
     }

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
-import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.PeerException;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PeerStream;
 import io.fencewire.api.Work;
 import io.fencewire.peer.PeerId;
@@ -50,7 +50,7 @@ class WorkTest {
   private Node beside(Node peer) {
     Node node = await(Fencewire.start(
         vertx,
-        options().setBootstrap(peer.address()).set("peers.inbound", 0).set("peers.dialled", 1)));
+        options().setBootstrap(peer.address()).set("peers.inbound", 0).set("peers.outbound", 1)));
     await(node.network().connect(peer.address()));
     return node;
   }
@@ -66,7 +66,7 @@ class WorkTest {
 
   private static PeerId ask(Node node) {
     return PeerId.parse(
-        await(node.network().request("resize", JOB, new Asking().setPatience(TIMEOUT)))
+        await(node.network().request("resize", JOB, new PeerRequestOptions().setTimeout(TIMEOUT)))
             .toString());
   }
 
@@ -81,9 +81,9 @@ class WorkTest {
   @Test
   void aRequestBeforeTheFirstConnectionFindsAWorkerTwoHopsAway() {
     Node worker = working(beside(hub));
-    Node caller = await(Fencewire.start(vertx, new FencewireOptions().set("peers.dialled", 0)));
+    Node caller = await(Fencewire.start(vertx, new FencewireOptions().set("peers.outbound", 0)));
     Future<Buffer> answer =
-        caller.network().request("resize", JOB, new Asking().setPatience(TIMEOUT));
+        caller.network().request("resize", JOB, new PeerRequestOptions().setTimeout(TIMEOUT));
     await(caller.network().connect(hub.address()));
 
     assertThat(await(answer)).hasToString(worker.identity().toString());
@@ -91,7 +91,7 @@ class WorkTest {
 
   @Test
   void aNodeWithoutPeersSaysThatItIsNotConnected() {
-    Asking briefly = new Asking().setPatience(Duration.ofMillis(200));
+    PeerRequestOptions briefly = new PeerRequestOptions().setTimeout(Duration.ofMillis(200));
 
     assertThatThrownBy(() -> await(hub.network().request("resize", JOB, briefly)))
         .rootCause()
@@ -135,7 +135,7 @@ class WorkTest {
     for (int i = 0; i < 2; i++) {
       await(beside(hub).network().handle("resize", request -> Future.failedFuture("no photo")));
     }
-    Asking asking = new Asking().setRepeatable(true).setTried(tried::add);
+    PeerRequestOptions asking = new PeerRequestOptions().setIdempotent(true).setTried(tried::add);
 
     assertThatThrownBy(() -> await(hub.network().request("resize", JOB, asking)))
         .hasRootCauseMessage("REFUSED: no photo");
@@ -169,7 +169,7 @@ class WorkTest {
   }
 
   private static Future<Buffer> patiently(Node caller) {
-    return caller.network().request("resize", JOB, new Asking().setPatience(TIMEOUT));
+    return caller.network().request("resize", JOB, new PeerRequestOptions().setTimeout(TIMEOUT));
   }
 
   @Test
@@ -218,7 +218,7 @@ class WorkTest {
   void aRequestThatWaitsForAPlaceEndsAtItsTimeout() {
     Promise<Buffer> never = Promise.promise();
     await(hub.network().handle("resize", 1, request -> never.future()));
-    Asking hasty = new Asking().setPatience(Duration.ofMillis(300));
+    PeerRequestOptions hasty = new PeerRequestOptions().setTimeout(Duration.ofMillis(300));
     List<Future<Buffer>> all = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       all.add(hub.network().request("resize", JOB, hasty));
@@ -254,7 +254,8 @@ class WorkTest {
       return Promise.<Buffer>promise().future();
     }));
     Node caller = beside(hub);
-    Asking repeatable = new Asking().setPatience(TIMEOUT).setRepeatable(true);
+    PeerRequestOptions repeatable =
+        new PeerRequestOptions().setTimeout(TIMEOUT).setIdempotent(true);
     Future<Buffer> answer = caller.network().request("resize", JOB, repeatable);
     Node staying = working(beside(hub));
 
@@ -270,7 +271,8 @@ class WorkTest {
     Node honest = working(beside(hub));
     Node caller = beside(hub);
     List<PeerId> tried = Collections.synchronizedList(new ArrayList<>());
-    Asking asking = new Asking().setPatience(TIMEOUT).setRepeatable(true).setTried(tried::add);
+    PeerRequestOptions asking =
+        new PeerRequestOptions().setTimeout(TIMEOUT).setIdempotent(true).setTried(tried::add);
     for (int i = 0; i < 100; i++) {
       assertThat(await(caller.network().request("resize", JOB, asking)).toString())
           .isEqualTo(honest.identity().toString());

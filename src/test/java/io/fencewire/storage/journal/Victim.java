@@ -17,7 +17,7 @@ public final class Victim {
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
     FencewireOptions options =
-        new FencewireOptions().setKeyFile(args[0]).set("gossip.folder", args[1]);
+        new FencewireOptions().setKeyFile(args[0]).set("storage.directory", args[1]);
     Fencewire.start(vertx, options)
         .onSuccess(node -> {
           for (int caller = 0; caller < CALLERS; caller++) {
