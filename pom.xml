@@ -502,9 +502,6 @@
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
-            <manifestEntries>
-              <Multi-Release>true</Multi-Release>
-            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -650,10 +647,6 @@
                   <file>${project.build.directory}/module/module-info.class</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/versions/22/module-info.class</resource>
-                  <file>${project.build.directory}/module-22/module-info.class</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>${project.basedir}/LICENSE</file>
                 </transformer>
@@ -737,25 +730,12 @@
             <configuration>
               <target>
                 <mkdir dir="${project.build.directory}/module"/>
-                <mkdir dir="${project.build.directory}/module-22"/>
-                <presetdef name="module">
-                  <javac release="${maven.compiler.release}" includeantruntime="false">
-                    <modulepath><path refid="maven.compile.classpath"/></modulepath>
-                    <compilerarg value="--patch-module"/>
-                    <compilerarg value="io.fencewire=${project.build.outputDirectory}"/>
-                  </javac>
-                </presetdef>
-                <module srcdir="${project.basedir}/src/main/module"
-                        destdir="${project.build.directory}/module"/>
-                <!-- The same for Java 22 and later, where jdk.crypto.ec is empty, and will be gone. -->
-                <copy file="${project.basedir}/src/main/module/module-info.java"
-                      todir="${project.build.directory}/module-22">
-                  <filterchain>
-                    <linecontains negate="true"><contains value="requires jdk.crypto.ec;"/></linecontains>
-                  </filterchain>
-                </copy>
-                <module srcdir="${project.build.directory}/module-22"
-                        destdir="${project.build.directory}/module-22"/>
+                <javac srcdir="${project.basedir}/src/main/module" destdir="${project.build.directory}/module"
+                       release="${maven.compiler.release}" includeantruntime="false">
+                  <modulepath><path refid="maven.compile.classpath"/></modulepath>
+                  <compilerarg value="--patch-module"/>
+                  <compilerarg value="io.fencewire=${project.build.outputDirectory}"/>
+                </javac>
                 <jar destfile="${project.build.directory}/program.jar"
                      basedir="${project.build.outputDirectory}" includes="${program}"/>
               </target>

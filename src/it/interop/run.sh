@@ -4,7 +4,7 @@
 #   src/it/interop/run.sh [--minutes N] [--versions "3.0.0 4.12.0"] [--only noise]
 #
 # --only noise leaves the nodes out, and tries the Noise handshake alone, in less than a minute.
-# It needs a JDK from 17 on, Maven, rustup, a C++ compiler, OpenSSL and libclang (for what snarkOS
+# It needs JDK 25, Maven, rustup, a C++ compiler, OpenSSL and libclang (for what snarkOS
 # 3.0.0 links; LIBCLANG_PATH says where, if it is not found). The first run fetches the crates from
 # crates.io and compiles them, which takes an hour of one core; what it makes stays in src/it/interop/.build
 # or in INTEROP_BUILD. INTEROP_JOBS compiles on more cores. Each peer names its Rust in

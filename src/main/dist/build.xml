@@ -26,7 +26,7 @@
     </sequential>
   </macrodef>
 
-  <!-- A class archive fits only one JVM, so the launcher makes it from this list. Only lines that Java 17 knows stay. -->
+  <!-- A class archive fits only one JVM, so the launcher makes it from this list. Two lists have the same ids, so those go. -->
   <target name="classes" depends="files">
     <list-classes command="demo"/>
     <list-classes command="help"/>
@@ -35,7 +35,8 @@
       <filterchain>
         <tokenfilter>
           <replaceregex pattern=" id: \d+$" replace=""/>
-          <containsregex pattern="^(@lambda-.*|[\w/$]+)$"/>
+          <!-- A class of another loader names its parents by those ids. -->
+          <containsregex pattern="^(@.*|[\w/$]+)$"/>
         </tokenfilter>
         <sortfilter reverse="true"/>
         <uniqfilter/>
@@ -46,7 +47,7 @@
   <target name="runtime" depends="files" if="${runtime}">
     <exec executable="${java.home}/bin/jlink" failonerror="true">
       <arg line="-J-XX:TieredStopAtLevel=1 --no-header-files --no-man-pages"/>
-      <arg line="--add-modules java.logging,java.naming,java.sql,java.xml,jdk.charsets,jdk.crypto.ec"/>
+      <arg line="--add-modules java.logging,java.naming,java.sql,java.xml,jdk.charsets"/>
       <arg line="--add-modules jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported"/>
       <!-- For JMX, agents and debuggers in JAVA_OPTS. -->
       <arg line="--add-modules jdk.management.agent,java.instrument,jdk.jdwp.agent"/>

@@ -29,10 +29,6 @@ module io.fencewire {
   // Vert.x reads JSON with it, and leaves it to others to ask for it.
   requires com.fasterxml.jackson.core;
 
-  // Nobody else asks for it, and an image without it can't speak TLS. From Java 22 on that is in
-  // java.base: there the jar has a descriptor without this line, which pom.xml makes of this one.
-  requires jdk.crypto.ec;
-
   exports io.fencewire;
   exports io.fencewire.api;
   exports io.fencewire.mqtt;

@@ -12,7 +12,7 @@ set "FW_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 :bundled
 if exist "%FW_HOME%\runtime\bin\java.exe" set "FW_JAVA=%FW_HOME%\runtime\bin\java.exe"
 if defined FW_JAVA if exist "%FW_JAVA%" goto found
-echo fencewire: there is no java.exe; install Java 17 or later, or correct JAVA_HOME 1>&2
+echo fencewire: there is no java.exe; install Java 25 or later, or correct JAVA_HOME 1>&2
 exit /b 1
 
 :found

@@ -179,8 +179,7 @@ class StalledDiskTest {
     if (Context.isOnVertxThread()) {
       faults.add(operation + " on " + Thread.currentThread().getName());
     }
-    @SuppressWarnings("deprecation") // its replacement needs Java 19
-    long[] self = {Thread.currentThread().getId()};
+    long[] self = {Thread.currentThread().threadId()};
     for (MonitorInfo lock : ManagementFactory.getThreadMXBean()
         .getThreadInfo(self, true, false)[0]
         .getLockedMonitors()) {

@@ -466,7 +466,6 @@ class PeerStreamTest {
   @Test
   void aHandlerOnAVirtualThreadMayWaitForWhatItWrites() {
     VertxInternal vertx = (VertxInternal) nodes.vertx;
-    assumeTrue(vertx.isVirtualThreadAvailable(), "a JDK from 21 on");
     connect();
     Promise<PeerStream> opened = Promise.promise();
     vertx
@@ -560,7 +559,6 @@ class PeerStreamTest {
   @Test
   void aTakerOnAVirtualThreadMayWaitForTheEndOfItsStream() {
     VertxInternal vertx = (VertxInternal) nodes.vertx;
-    assumeTrue(vertx.isVirtualThreadAvailable(), "a JDK from 21 on");
     await(alpha.connect(nodes.betaAddress()));
     Promise<Object> listening = Promise.promise();
     vertx

@@ -153,7 +153,6 @@ class ReadStreamContractTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void theHandlerOfAPeerStreamMayAwait() {
     sendText(
         ThreadingModel.VIRTUAL_THREAD,
@@ -172,7 +171,6 @@ class ReadStreamContractTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void theHandlerOfAMessageStreamMayAwait() {
     deploy(
         ThreadingModel.VIRTUAL_THREAD,
@@ -189,7 +187,6 @@ class ReadStreamContractTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void theHandlerOfANamedReaderMayAwait(boolean failsOnce) {
     AtomicBoolean fails = new AtomicBoolean(failsOnce);
     deploy(
@@ -216,7 +213,6 @@ class ReadStreamContractTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void theListenerOfATableMayAwait() {
     Latest<String> table =
         alpha.topic(TOPIC, Codec.<String>of(Buffer::buffer, Buffer::toString)).latest(Key::of);

@@ -123,7 +123,6 @@ class RequestTest {
   @Test
   void aHandlerOnAVirtualThreadMayWaitWhileOthersAreAnswered() {
     VertxInternal vertx = (VertxInternal) nodes.vertx;
-    assumeTrue(vertx.isVirtualThreadAvailable(), "a JDK from 21 on");
     connect();
     Promise<Buffer> word = Promise.promise();
     Promise<Object> listening = Promise.promise();

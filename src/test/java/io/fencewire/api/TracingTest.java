@@ -350,7 +350,6 @@ class TracingTest {
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
   void aPlainThreadsHeadersContinueInAnyVerticle(ThreadingModel model) {
-    assumeTrue(model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21);
     PeerNetwork network = start("port").network();
     await(network.handle(
         "seats",

@@ -58,11 +58,11 @@ final class TerminalInfo {
    */
   static PrintWriter writer(PrintStream stream, Map<String, String> properties) {
     String property = stream.equals(System.err) ? "stderr.encoding" : "stdout.encoding";
-    // JDK 17 names an encoding only for a terminal. Later ones name the native one for a pipe.
     String named = properties.getOrDefault(property, "UTF-8");
+    // For a pipe the JDK names the native encoding.
     boolean isPipe =
         !named.equals("UTF-8") && named.equals(properties.get("native.encoding")) && !hasConsole();
-    String name = properties.getOrDefault("sun." + property, isPipe ? "UTF-8" : named);
+    String name = isPipe ? "UTF-8" : named;
     Charset system = Charset.isSupported(name) ? Charset.forName(name) : UTF_8;
     Charset charset = system.equals(US_ASCII) ? UTF_8 : system;
     Writer out = new OutputStreamWriter(stream, charset);
@@ -118,17 +118,10 @@ final class TerminalInfo {
     }
   }
 
-  /** From JDK 22 on, a console may exist without a terminal. */
+  /** A console may exist without a terminal. */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean hasConsole() {
     Console console = System.console();
-    if (console == null) {
-      return false;
-    }
-    try {
-      return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-    } catch (ReflectiveOperationException olderJdk) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 }

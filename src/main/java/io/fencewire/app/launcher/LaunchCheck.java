@@ -35,7 +35,6 @@ public final class LaunchCheck {
   private static final String CLUSTER_PORT = "-cluster-port";
   private static final String CLUSTER_PUBLIC_PORT = "-cluster-public-port";
   private static final String LOG_FORMAT = "fencewire.log.format";
-  private static final int VIRTUAL_THREADS_SINCE = 21;
 
   /** What the launcher takes from system properties, by the beginnings of their names. */
   private static final List<VertxOptionsCheck> PROPERTIES = List.of(
@@ -192,15 +191,9 @@ public final class LaunchCheck {
   }
 
   private void checkThreads() {
-    if (!line.matchedOptionValue("-virtual-thread", false)) {
-      return;
-    }
-    if (line.matchedOptionValue("-worker", false)) {
+    if (line.matchedOptionValue("-virtual-thread", false)
+        && line.matchedOptionValue("-worker", false)) {
       throw new LaunchException("-virtual-thread", true, "choose it or -worker, not both");
-    }
-    if (Runtime.version().feature() < VIRTUAL_THREADS_SINCE) {
-      throw new LaunchException(
-          "-virtual-thread", true, "it needs Java 21, this is " + Runtime.version());
     }
   }
 

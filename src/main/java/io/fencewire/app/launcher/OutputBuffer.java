@@ -67,7 +67,7 @@ public final class OutputBuffer extends OutputStream {
   public static OutputBuffer ofErrors() {
     OutputBuffer buffer = new OutputBuffer(
         new FileOutputStream(FileDescriptor.err), "standard error", LOG_MAX, false);
-    System.setErr(buffer.printed("stderr.encoding"));
+    System.setErr(buffer.printed(System.err.charset()));
     return buffer;
   }
 
@@ -75,17 +75,14 @@ public final class OutputBuffer extends OutputStream {
   public static OutputBuffer ofOutput() {
     OutputBuffer buffer = new OutputBuffer(
         new FileOutputStream(FileDescriptor.out), "standard output", PRINTED_MAX, true);
-    System.setOut(buffer.printed("stdout.encoding"));
+    System.setOut(buffer.printed(System.out.charset()));
     return buffer;
   }
 
-  /** Uses the JVM's encoding. Before JDK 19 the property had the prefix "sun.". */
-  private PrintStream printed(String encoding) {
+  private PrintStream printed(Charset charset) {
     begin();
     Runtime.getRuntime().addShutdownHook(new Thread(this::end, "last words"));
-    String charset = System.getProperty(encoding, System.getProperty("sun." + encoding));
-    return new PrintStream(
-        this, true, charset == null ? Charset.defaultCharset() : Charset.forName(charset));
+    return new PrintStream(this, true, charset);
   }
 
   /** Starts the writer thread. */

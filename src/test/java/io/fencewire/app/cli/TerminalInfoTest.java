@@ -15,7 +15,7 @@ class TerminalInfoTest {
     "native.encoding, ANSI_X3.4-1968, UTF-8, Grüße € 😀",
     "native.encoding, UTF-8, UTF-8, Grüße € 😀",
     "stdout.encoding, ISO-8859-1, ISO-8859-1, Grüße \\u20ac \\ud83d\\ude00",
-    "sun.stdout.encoding, windows-1252, windows-1252, Grüße € \\ud83d\\ude00",
+    "stdout.encoding, windows-1252, windows-1252, Grüße € \\ud83d\\ude00",
     "stdout.encoding, no-such-encoding, UTF-8, Grüße € 😀",
     "native.encoding, Cp1252, UTF-8, Grüße € 😀",
     "file.encoding, US-ASCII, UTF-8, Grüße € 😀",

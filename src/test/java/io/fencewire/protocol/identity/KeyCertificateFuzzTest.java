@@ -35,7 +35,7 @@ class KeyCertificateFuzzTest {
       certificate = CertificateFactory.getInstance("X.509")
           .generateCertificate(new ByteArrayInputStream(input));
     } catch (CertificateException | RuntimeException noCertificate) {
-      return; // JDK 17 lets an ArrayIndexOutOfBoundsException out for an empty key
+      return; // the JDK's parser is not what is tested
     }
     X509Certificate one = (X509Certificate) certificate;
     try {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * integers modulo {@link #MODULUS}, a prime of 253 bits.
  *
  * <p>Kept in Montgomery form, times 2²⁶⁰ modulo p, as five limbs of 52 bits, and always below p.
- * Limbs with twelve bits to spare add up without carries, and the signed {@link Math#multiplyHigh},
- * the only one that Java 17 has, gives the upper half of their products.
+ * Limbs with twelve bits to spare add up without carries, and the signed {@link Math#multiplyHigh}
+ * gives the upper half of their products.
  *
  * <p>Arithmetic takes no branch and reads no address that depends on a value, as far as the source
  * goes; what the JIT compiler makes of it is not checked. {@link #power} depends on its exponent.
