@@ -31,9 +31,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- The library needs only the core. The other modules have the newest version in which all are available. -->
-    <vertx.core.version>5.2.5</vertx.core.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -108,19 +106,20 @@
         <artifactId>hazelcast</artifactId>
         <version>${hazelcast.version}</version>
       </dependency>
+      <!-- These two have no later release that resolves. -->
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-core</artifactId>
-        <version>${vertx.core.version}</version>
+        <artifactId>vertx-eventbus-bridge-common</artifactId>
+        <version>5.2.4</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-core-logging</artifactId>
-        <version>${vertx.core.version}</version>
+        <artifactId>vertx-opentelemetry</artifactId>
+        <version>5.2.3</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
+        <artifactId>vertx-dependencies</artifactId>
         <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
@@ -853,7 +852,7 @@
           <!-- Only to compile the comparison with NATS. src/bench/nats/run gets its own copy. -->
           <groupId>io.nats</groupId>
           <artifactId>jnats</artifactId>
-          <version>2.26.4</version>
+          <version>2.27.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
@@ -1330,7 +1329,7 @@
         <dependency>
           <groupId>io.vertx</groupId>
           <artifactId>vertx-core</artifactId>
-          <version>${vertx.core.version}</version>
+          <version>${vertx.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -39,7 +39,8 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- In compile scope, so that a test needs no other dependency. -->
+      <!-- In compile scope, so that a test needs no other dependency. It is the oldest release that the kit
+           supports: Maven may choose it for an application, whose engine fails with a later one. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <version>5.13.4</version>

@@ -9,12 +9,12 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.26.4</version>
+      <version>2.27.0</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-pg-client</artifactId>
-      <version>5.2.3</version>
+      <version>5.2.5</version>
     </dependency>
   </dependencies>
 </project>

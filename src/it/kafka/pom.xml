@@ -30,7 +30,7 @@
       <!-- Kafka's download has SLF4J 1.7 and this binding. -->
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>
-      <version>2.25.5</version>
+      <version>2.26.1</version>
     </dependency>
   </dependencies>
 </project>
