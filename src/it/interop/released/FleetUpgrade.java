@@ -178,13 +178,10 @@ final class FleetUpgrade {
     members.get(name).stop();
   }
 
-  /** The owner's command refuses until each device has reported its new version. */
   private void upgradePolicy() throws Exception {
     List<String> command = HostPool.java(built.classPath(), "io.fencewire.cli.Main");
     command.addAll(List.of("network", "upgrade", "--format", "3", "--owner", owner.toString()));
-    Network.awaitThat(
-        "the policy has format 3",
-        () -> new ProcessBuilder(command).inheritIO().start().waitFor() == 0);
+    Network.same("the exit code of " + command, 0, new ProcessBuilder(command).inheritIO().start().waitFor());
     members.get("hub-b").must("format " + owner, 3);
   }
 

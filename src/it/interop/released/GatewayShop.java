@@ -84,7 +84,7 @@ final class GatewayShop {
   /** Creates the network and the invitations, and returns the hub. */
   private Member create(Version hubVersion, Version ownerVersion) throws Exception {
     Member founder = start("founder", ownerVersion);
-    invitations.put("hub", founder.ask("create " + ownerFolder));
+    invitations.put("hub", founder.ask("create " + ownerFolder + " 2"));
     Member hub = start("hub", hubVersion, GROUP);
     founder.must(asOwner("bootstrap " + hub.address), "ok");
     founder.must("restrict " + ownerFolder + " numbers,history,prices,orders", "ok");

@@ -90,11 +90,6 @@ final class HostPool {
       return line == null ? "has ended: " + Files.readString(log) : line;
     }
 
-    /** What all its nodes have logged. Each byte is one character, because the last may be cut. */
-    String log() throws IOException {
-      return Files.readString(log, StandardCharsets.ISO_8859_1);
-    }
-
     /** Its node has stopped, so it can run another. */
     void release() {
       isIdle = true;

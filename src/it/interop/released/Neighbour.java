@@ -1,5 +1,18 @@
 package released;
 
+import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.Codec;
+import io.fencewire.api.Key;
+import io.fencewire.api.Latest;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.IntStream;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
@@ -23,7 +36,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
- * One node, and an application that was compiled against the first release, whichever jar it runs
+ * One node, and an application that was compiled against the release, whichever jar it runs
  * on. It takes orders on standard input, and says a line on standard output when one is done.
  */
 public class Neighbour {
@@ -32,7 +45,7 @@ public class Neighbour {
   static final String UNWANTED = "nobody subscribes to this";
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  private final Vertx vertx;
+  final Vertx vertx;
   final PeerNetwork network;
   private final Map<PeerId, Integer> heard = new ConcurrentHashMap<>();
 
@@ -51,12 +64,12 @@ public class Neighbour {
     Vertx vertx = Vertx.vertx();
     FencewireOptions options = new FencewireOptions()
         .setName(NAME)
-        .set("server.dial", "30s") // however busy the machine is
+        .set("server.connectTimeout", "30s") // however busy the machine is
         .set("server.handshake", "30s");
     // A node with a data directory keeps the defaults of its preset.
     if (Arrays.stream(args).noneMatch(key -> key.startsWith("data="))) {
       options.setKeyFile(args[0] + "/node.key");
-      options.set("peers.dialled", 0); // it connects to whom it is told
+      options.set("peers.outbound", 0); // it connects to whom it is told
     }
     for (int i = 1; i < args.length; i++) {
       options.set(args[i].split("=")[0], args[i].split("=")[1]);
@@ -81,15 +94,17 @@ public class Neighbour {
   Object carryOut(String[] order) throws Exception {
     return switch (order[0]) {
       case "dial" -> await(network.connect(order[1])).peer();
-      case "call" ->
-        await(network.request(PeerId.parse(order[1]), order[2], Buffer.buffer(), PATIENCE));
       case "publish" -> publish(Integer.parseInt(order[1]));
       case "flood" -> flood(Integer.parseInt(order[1]));
       case "write" -> write(Integer.parseInt(order[1]));
       case "unwanted" -> unwanted(Integer.parseInt(order[1]));
       case "replay" -> replay(Integer.parseInt(order[1]));
       case "price" -> price(Integer.parseInt(order[1]));
-      case "latest" -> latest();
+      case "read" -> read(Integer.parseInt(order[1]), Integer.parseInt(order[2]));
+      case "table" -> table();
+      case "work" -> work();
+      case "jobs" -> jobs(Integer.parseInt(order[1]));
+      case "relay" -> relay(PeerId.parse(order[1]));
       case "heard" -> heard.getOrDefault(PeerId.parse(order[1]), 0);
       case "ask" -> ask(PeerId.parse(order[1]), Integer.parseInt(order[2]));
       case "stream" -> stream(PeerId.parse(order[1]), Integer.parseInt(order[2]));
@@ -184,16 +199,59 @@ public class Neighbour {
     return count;
   }
 
-  /** How many prices a new node knows; the first release has no table of them. */
-  private int latest() throws Exception {
-    JsonObject question = new JsonObject()
-        .put("do", "latest")
-        .put("topic", "prices")
-        .put("key", "article")
-        .put("most", 1_000);
-    JsonObject answer = (JsonObject)
-        await(vertx.eventBus().request("fencewire." + NAME + ".json", question)).body();
-    return answer.getJsonObject("values").size();
+  /** A named reader must get these numbers in order. It leaves the last one unacknowledged. */
+  private int read(int first, int last) throws Exception {
+    Promise<Integer> reached = Promise.promise();
+    int[] next = {first};
+    await(network.read("history", "billing", message -> {
+      int number = message.body().getInt(0);
+      if (number != next[0]) {
+        reached.tryFail(number + " came in place of " + next[0]);
+      } else if (number == last) {
+        reached.tryComplete(last);
+        return Promise.<Void>promise().future();
+      }
+      next[0]++;
+      return Future.succeededFuture();
+    }));
+    return await(reached.future());
+  }
+
+  private int table() throws Exception {
+    Latest<JsonObject> prices =
+        network.topic("prices", Codec.json()).latest(price -> Key.of(price.getString("article")));
+    await(prices.complete());
+    return prices.size();
+  }
+
+  private boolean work() throws Exception {
+    await(network.handle(
+        "negate", 4, job -> Future.succeededFuture(number(-job.body().getInt(0)))));
+    return true;
+  }
+
+  /** Gives jobs to any worker; how many were answered correctly. */
+  private int jobs(int count) throws Exception {
+    List<Future<Buffer>> answers = IntStream.range(0, count)
+        .mapToObj(i -> network.request("negate", number(i), new PeerRequestOptions().setTimeout(PATIENCE)))
+        .toList();
+    int right = 0;
+    for (int i = 0; i < count; i++) {
+      right += await(answers.get(i)).equals(number(-i)) ? 1 : 0;
+    }
+    return right;
+  }
+
+  /** The relay of each connection to this peer. */
+  private List<PeerId> relay(PeerId peer) throws Exception {
+    return await(network.peers()).stream()
+        .filter(one -> one.connection().peer().equals(peer))
+        .map(one -> one.connection().address().relay())
+        .toList();
+  }
+
+  private static Buffer number(int value) {
+    return Buffer.buffer().appendInt(value);
   }
 
   /** Requests of all sizes; how many were answered rightly. */

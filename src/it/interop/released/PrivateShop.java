@@ -8,13 +8,13 @@ import released.Network.Member;
 import released.Network.Version;
 
 /**
- * A private network with a hub of one version, and an owner and an edge node of another. They
+ * A private network of policy format 1, with a hub of one version, and an owner and an edge node of another. They
  * exchange messages and copies. Then this build continues on the files of all three.
  */
 final class PrivateShop {
   private static final int MESSAGES = 500;
   private static final int OLD_MESSAGES = 2_000;
-  private static final String EDGE = "gossip.carry=wanted";
+  private static final String EDGE = "gossip.edge=true";
 
   private final Network network;
   private final Path folder;
@@ -33,7 +33,7 @@ final class PrivateShop {
   void run(Version built) throws Exception {
     Member owner = start("office", tillVersion);
     Member hub =
-        start("hub", hubVersion, "network.invitation=" + owner.ask("create " + ownerFolder));
+        start("hub", hubVersion, "network.invitation=" + owner.ask("create " + ownerFolder + " 1"));
     owner.must(asOwner("bootstrap " + hub.address), "ok");
     owner.must(asOwner("allow numbers,history,orders"), "ok");
     String invitation = owner.ask(asOwner("invite anna"));
@@ -102,8 +102,8 @@ final class PrivateShop {
   private Member start(String role, Version version, String... keys) throws IOException {
     String name = "private-" + hubVersion.name() + "-" + role;
     List<String> all = new ArrayList<>(List.of(keys));
-    all.add("gossip.journal=1MiB");
-    all.add("gossip.folder=" + folder.resolve(name).resolve("messages"));
+    all.add("cache.maxBytes=1MiB");
+    all.add("storage.directory=" + folder.resolve(name).resolve("messages"));
     return network.start(name, version, all.toArray(String[]::new));
   }
 }

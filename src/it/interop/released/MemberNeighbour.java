@@ -1,6 +1,15 @@
 package released;
 
 import io.fencewire.NetworkOwner;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import io.fencewire.NetworkOwner;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Message;
@@ -17,25 +26,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A {@link ThirdNeighbour} with groups and read rights, compiled against the fourth release. */
-public class FourthNeighbour extends ThirdNeighbour {
-  private final Vertx vertx;
+/** A {@link Neighbour} in a private network, with copies, groups and read rights. */
+public class MemberNeighbour extends Neighbour {
   final Topic<Envelope<Buffer>> orders = network.topic("orders").withHeaders();
 
-  FourthNeighbour(Vertx vertx, PeerNetwork network) {
+  MemberNeighbour(Vertx vertx, PeerNetwork network) {
     super(vertx, network);
-    this.vertx = vertx;
   }
 
   /** Takes the arguments of {@link Neighbour#main}. */
   public static void main(String[] args) throws Exception {
-    run(args, FourthNeighbour::new);
+    run(args, MemberNeighbour::new);
   }
 
   @Override
   Object carryOut(String[] order) throws Exception {
     return switch (order[0]) {
-      case "create" -> await(NetworkOwner.create(vertx, order[1], "shops", 2, "127.0.0.1:1"));
+      case "copy" -> outcome(network.publish(order[1], Buffer.buffer("tea"), copyAt(order[2])));
+      case "flush" -> outcome(network.flush(copyAt(order[1])));
+      case "state" -> network.membership().status(PeerId.parse(order[1])).state();
+      // Nothing dials this address: "bootstrap" replaces it once the hub has its port.
+      case "create" -> await(NetworkOwner.create(vertx, order[1], "shops", Integer.parseInt(order[2]), "127.0.0.1:1"));
+      case "owner" -> administer(await(NetworkOwner.open(vertx, order[1])), order[2], order[3]);
       case "restrict" -> restrict(await(NetworkOwner.open(vertx, order[1])), order[2].split(","));
       case "sell" -> sell(Integer.parseInt(order[1]), Integer.parseInt(order[2]));
       case "stored" -> stored(Integer.parseInt(order[1]));
@@ -50,6 +62,27 @@ public class FourthNeighbour extends ThirdNeighbour {
       case "peek" -> outcome(network.read(order[1], "peek", message -> Future.succeededFuture()));
       default -> super.carryOut(order);
     };
+  }
+
+  private static String administer(NetworkOwner owner, String command, String argument)
+      throws Exception {
+    return switch (command) {
+      case "bootstrap" -> outcome(owner.setBootstrap(argument.split(",")));
+      case "allow" ->
+        outcome(owner.setRole(
+            new RoleRights("till", List.of(argument.split(",")), List.of("*"), List.of("*"))));
+      case "invite" -> await(owner.invite(argument, "till"));
+      case "remove" -> outcome(owner.remove(argument));
+      default -> throw new IllegalArgumentException("no such command");
+    };
+  }
+
+  private static PublishOptions copyAt(String replica) {
+    return new PublishOptions().setReplicas(PeerId.parse(replica)).setTimeout(PATIENCE);
+  }
+
+  static String outcome(Future<?> call) throws Exception {
+    return await(call.map("ok").otherwise(Throwable::getMessage));
   }
 
   private static String restrict(NetworkOwner owner, String[] readable) throws Exception {

@@ -1,5 +1,6 @@
 package released;
 
+import io.fencewire.api.DeviceQuery;
 import io.fencewire.NetworkOwner;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.FilePublishOptions;
@@ -30,28 +31,23 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link FourthNeighbour} with standby hubs and files, compiled against the fifth release. */
-public final class FifthNeighbour extends FourthNeighbour {
+/** A {@link MemberNeighbour} with a preset, and with standby hubs, files and enrolment. */
+public final class PresetNeighbour extends MemberNeighbour {
   /** More than two chunks. */
   private static final int FILE_BYTES = 300_000;
 
-  private static final int TOPICS_PER_ROLE = 64;
-  private static final int FILLER_BYTES = 8 * 1024;
-
-  private final Vertx vertx;
   private final FileTopic logs = network.files("logs");
   private final NavigableSet<Integer> booked = new ConcurrentSkipListSet<>();
   private final BlockingQueue<Integer> deliveries = new LinkedBlockingQueue<>();
   private PeerNetwork.@Nullable Subscription instance;
 
-  private FifthNeighbour(Vertx vertx, PeerNetwork network) {
+  private PresetNeighbour(Vertx vertx, PeerNetwork network) {
     super(vertx, network);
-    this.vertx = vertx;
   }
 
   /** Takes the arguments of {@link Neighbour#main}. */
   public static void main(String[] args) throws Exception {
-    run(args, FifthNeighbour::new);
+    run(args, PresetNeighbour::new);
   }
 
   /** The role of hubs may handle no request. */
@@ -64,14 +60,15 @@ public final class FifthNeighbour extends FourthNeighbour {
       case "create" ->
         await(NetworkOwner.createWithHubRole(vertx, order[1], "shops", 2, "127.0.0.1:1"));
       case "invite" -> await(owner(order[1]).invite(order[2], order[3]));
-      case "add" -> await(owner(order[1]).add(PeerId.parse(order[4]), order[2], order[3]));
       case "station" ->
         outcome(owner(order[1])
             .setRole(new RoleOptions("station").addPublish("orders").addRead("orders")));
-      case "fill" -> fillPolicy(owner(order[1]));
       case "format" -> await(owner(order[1]).format());
       case "name" -> network.membership().status().name();
-      case "peers" -> await(network.peers()).size();
+      case "version" ->
+        await(network.devices(new DeviceQuery().setDevice(order[1]))).devices().stream()
+            .flatMap(device -> device.version().stream())
+            .toList();
       case "code" -> createCode(order[1]);
       case "join" -> join(Integer.parseInt(order[1]));
       case "booked" -> describeBookings();
@@ -93,38 +90,7 @@ public final class FifthNeighbour extends FourthNeighbour {
     return await(NetworkOwner.open(vertx, folder));
   }
 
-  /** Fills the policy to its last byte with roles, which is quicker than with 2,500 members. */
-  private static String fillPolicy(NetworkOwner owner) throws Exception {
-    NetworkOwner offline = owner.with(new OwnerOptions().setOffline(true));
-    await(offline.setRole(paddedRole("spare", 0)));
-    int fillers = 0;
-    while (fits(offline, paddedRole("filler-" + fillers, FILLER_BYTES))) {
-      fillers++;
-    }
-    int padding = 0;
-    for (int step = FILLER_BYTES; step > 0; step /= 2) {
-      padding += fits(offline, paddedRole("spare", padding + step)) ? step : 0;
-    }
-    return outcome(owner.setRole(paddedRole("spare", padding))); // delivers all of it
-  }
-
-  private static RoleOptions paddedRole(String name, int padding) {
-    RoleOptions role = new RoleOptions(name);
-    for (int i = 0; i < TOPICS_PER_ROLE; i++) {
-      role.addPublish(i + "x".repeat((padding + i) / TOPICS_PER_ROLE));
-    }
-    return role;
-  }
-
-  private static boolean fits(NetworkOwner owner, RoleOptions role) throws Exception {
-    String outcome = outcome(owner.setRole(role));
-    if (!outcome.equals("ok") && !outcome.contains("the policy is full")) {
-      throw new IllegalStateException(outcome);
-    }
-    return outcome.equals("ok");
-  }
-
-  /** Returns the code, or why there is none. The fifth release has no Java method for this. */
+  /** Returns the code, or why there is none. */
   private String createCode(String name) throws Exception {
     JsonObject command = JsonObject.of("do", "createCodes", "names", JsonArray.of(name));
     JsonObject reply = (JsonObject)
