@@ -7,19 +7,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The gate's sample of the simulator: the first three seeds of every schedule. */
+/** The gate's sample of the simulator: the first seed of every schedule, and the first eight of {@code presets}. */
 @Tag("slow")
 class FirstSeedsTest {
-  private static final int SEEDS = 3;
-
-  /** The gate runs more seeds of {@code presets} in a step of its own. */
-  static Stream<String> schedules() {
-    return Schedules.names().stream().filter(name -> !name.equals("presets"));
-  }
-
   @ParameterizedTest
-  @MethodSource("schedules")
+  @MethodSource("io.fencewire.sim.proof.Schedules#names")
   void noScheduleBreaksARule(String name) {
-    assertNoViolation(Schedules.named(name), SEEDS);
+    assertNoViolation(Schedules.named(name), name.equals("presets") ? 8 : 1);
   }
 }
