@@ -115,11 +115,7 @@ class HeldBackMessagesTest {
       assertThat(await(bus.askHere(
                   bus.addresses().history(bus.jvm()),
                   new SyncMessage.SendRequest(
-                      new SyncMessage.ReplicaAddress(net.hub.identity(), ""),
-                      0,
-                      pull,
-                      List.of(),
-                      List.of()),
+                      new SyncMessage.ReplicaAddress(net.hub.identity(), ""), 0, pull),
                   10_000,
                   SyncMessage.class))
               .toString())

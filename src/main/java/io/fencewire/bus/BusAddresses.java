@@ -4,7 +4,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -164,9 +163,7 @@ public record BusAddresses(String node) {
 
   /** Where the streams that peers open on a topic are taken. */
   public String streams(String topic) {
-    // One listener serves the history of all topics.
-    return prefix() + "streams."
-        + (topic.startsWith(TopicMessage.OF_KEEPERS) ? TopicMessage.OF_KEEPERS : topic);
+    return prefix() + "streams." + topic;
   }
 
   /** Where an application's end of one stream listens. */

@@ -52,10 +52,6 @@ public interface TableService extends Shareable {
     /** Answers another node's pull. */
     SyncReply read(PullRequest request);
 
-    /** The batches that a released node may merge; null if none may be served. */
-    @Nullable
-    List<Batch> snapshot();
-
     /** Its node now runs in this JVM. Called on any thread. */
     void nodeHasStarted();
 

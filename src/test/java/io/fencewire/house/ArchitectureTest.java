@@ -38,7 +38,6 @@ class ArchitectureTest {
       HouseRules.VERTX_INTERNALS_ARE_CONFINED,
       HouseRules.LOGS_WORK_WITH_SLF4J_1,
       HouseRules.METRICS_ARE_ONLY_REPORTED,
-      HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
       HouseRules.REPLICAS_CHANGE_BY_EVENTS,
       HouseRules.NODES_ARE_TOLD_APART_ONCE,
       HouseRules.COPIES_ARE_JUDGED_ONCE,
@@ -179,10 +178,6 @@ class ArchitectureTest {
             HouseRules.API_PARTS_STAY_BEHIND_THE_API,
             "app.cli",
             "io.fencewire.api.client.ApiAccess x;"),
-        breach(
-            HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
-            "gossip",
-            "Object x = io.fencewire.bus.message.SyncMessage.StoreKind.RELEASED;"),
         new Breach(
             HouseRules.REPLICAS_CHANGE_BY_EVENTS,
             List.of("package io.fencewire.gossip; public class ReplicaState { boolean x; }")),

@@ -210,7 +210,7 @@ final class HouseRules {
       room("storage.journal", "storage.file bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.engine"),
+          "api bus service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.engine"),
       room(
           "service.blob",
           "api bus bus.message peer policy protocol.wire service.history storage.file storage.journal"),
@@ -218,9 +218,6 @@ final class HouseRules {
       room(
           "service.members",
           "api bus bus.message peer policy protocol.identity protocol.wire storage.file"),
-      room(
-          "service.history.legacy",
-          "api bus bus.message peer protocol.identity protocol.wire service.history.store"),
       room("service.history.store", "api bus bus.message peer protocol.wire"),
       room("service.reader", "bus bus.message peer protocol.wire storage.file storage.journal"),
       room(
@@ -383,7 +380,6 @@ final class HouseRules {
           "service.members",
           "EnrolledNodeFinder FleetSession HubAnnouncer HubMonitor ManifestCollector ManifestFetcher MemberClient MemberQueryServer MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
       room("service.enrol", "EnrollerService EnrolmentClient LedgerFile SingleJvmGuard"),
-      room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room(
           "service.reader",
@@ -528,19 +524,10 @@ final class HouseRules {
       .dependOnClassesThat(describe("are in a part of the API", HouseRules::isApiPart))
       .because("the node's other packages use the API as an application does");
 
-  static final ArchRule RELEASES_ARE_TOLD_APART_ONCE = noClasses()
-      .that()
-      .resideOutsideOfPackages("..history.legacy", "..bus.message")
-      .and()
-      .doNotHaveSimpleName("CatalogSource")
-      .should()
-      .accessField("io.fencewire.bus.message.SyncMessage$StoreKind", "RELEASED")
-      .because("other classes ask for a capability, not for a release");
-
   static final ArchRule REPLICAS_CHANGE_BY_EVENTS = fields()
       .that()
       .areDeclaredInClassesThat()
-      .haveNameMatching(".*\\.(ReplicaState|CatalogProgress|CatalogSource|LogIndex|LogResumeState)")
+      .haveNameMatching(".*\\.(ReplicaState|CatalogProgress|LogIndex|LogResumeState)")
       .should()
       .bePrivate()
       .because("a state with one owner can be read in one file");

@@ -360,9 +360,7 @@ class GroupChangeTest {
         new ReplicaAddress(SiteNetwork.id(first), ""),
         0,
         new AckRequest(
-            AckMode.NOW, List.of(new AckQuery(TOPIC, skipped.log(), 1, List.of())), true, null),
-        List.of(),
-        List.of());
+            AckMode.NOW, List.of(new AckQuery(TOPIC, skipped.log(), 1, List.of())), true, null));
     AckReply reply = site.net.get(site.till, peers -> {
       NodeBus bus = new NodeBus(FleetSchedule.app(site.till).vertx(), site.till.node.name());
       return bus.askHere(bus.addresses().history(bus.jvm()), request, 30_000, AckReply.class);

@@ -126,22 +126,6 @@ class PatternFleetTest {
         .doesNotContain(400L);
   }
 
-  @Test
-  void aReplicaThatListsNoTopicsIsReported() {
-    start(false, folder).downgrade();
-    ReplicaHost reader = start(false, folder);
-    onApp(
-        reader,
-        () -> app(reader)
-            .peers()
-            .topics(TopicPattern.of("*"))
-            .replay()
-            .exceptionHandler(errors::add));
-    run(20);
-
-    assertThat(errors).singleElement().asString().contains("lists no topics");
-  }
-
   private ReplicaHost start(boolean isEdge, JournalOptions journal) {
     ReplicaHost host = FleetSchedule.add(network, isEdge, journal);
     host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());

@@ -265,7 +265,7 @@ class ReadRightsTest {
         NodeBus bus = new NodeBus(app(office).vertx(), "office");
         return bus.askHere(
             bus.addresses().history(bus.jvm()),
-            new SendRequest(new ReplicaAddress(id(till), ""), 0, request, List.of(), List.of()),
+            new SendRequest(new ReplicaAddress(id(till), ""), 0, request),
             5_000,
             SyncReply.class);
       });

@@ -8,7 +8,6 @@ import io.fencewire.options.GroupSpec;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.service.history.SimReleasedReplica;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.fencewire.sim.ReplicaNetwork.Node;
 import io.fencewire.storage.journal.JournalOptions;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with a clock and a folder, on which one JVM of a node starts, stops and crashes. */
@@ -116,16 +114,6 @@ final class ReplicaHost {
 
   void note(Supplier<String> what) {
     world.note(710 + address, () -> name + ": " + what.get());
-  }
-
-  /** It serves its store as the second release does: by topic, over streams. */
-  void downgrade() {
-    note(() -> "is a released replica");
-    node.cluster()
-        .handleOnly(record -> SimReleasedReplica.handles(
-            record,
-            ReplicaApp.TOPICS.stream().filter(topic -> !stored(topic).isEmpty()),
-            app == null ? Stream.empty() : app.tables.keySet().stream()));
   }
 
   /** Replaces the storage options before the first start. */

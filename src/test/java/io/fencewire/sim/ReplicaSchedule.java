@@ -35,23 +35,15 @@ public final class ReplicaSchedule implements Schedule {
   /** From then until all have converged. */
   private static final long CONVERGE_NANOS = 180 * SECOND;
 
-  private final boolean hasReleasedReplica;
-
-  /** Nodes of this build, and optionally one replica of the second release. */
-  public ReplicaSchedule(boolean hasReleasedReplica) {
-    this.hasReleasedReplica = hasReleasedReplica;
-  }
-
   @Override
   public String name() {
-    return hasReleasedReplica ? "released" : "replica";
+    return "replica";
   }
 
   @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
-    ReplicaNetwork network =
-        hasReleasedReplica ? withReleasedReplica(world) : new ReplicaNetwork(world);
+    ReplicaNetwork network = new ReplicaNetwork(world);
     FaultInjector faults = new FaultInjector(network);
     plan(network, faults);
     world.runUntil((FAULT_MILLIS + 2_000) * MILLI);
@@ -73,14 +65,6 @@ public final class ReplicaSchedule implements Schedule {
       network.hosts.forEach(ReplicaHost::checkAcknowledged);
     }
     return world.violation();
-  }
-
-  /** That release has no edge nodes or rules, and serves one directory. */
-  private static ReplicaNetwork withReleasedReplica(World world) {
-    ReplicaNetwork network =
-        new ReplicaNetwork(world, 2, 0, Set.of(Fault.SEVERAL_JVMS, Fault.STORAGE_RULES));
-    network.anyHost().downgrade();
-    return network;
   }
 
   private static void plan(ReplicaNetwork network, FaultInjector faults) {

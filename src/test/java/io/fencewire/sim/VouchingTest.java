@@ -74,9 +74,7 @@ class VouchingTest {
     SendRequest request = new SendRequest(
         new ReplicaAddress(id(asked), ""),
         0,
-        new AckRequest(AckMode.NOW, List.of(query), true, holder == null ? null : id(holder)),
-        List.of(),
-        List.of());
+        new AckRequest(AckMode.NOW, List.of(query), true, holder == null ? null : id(holder)));
     return net.call(author, peers -> {
           NodeBus bus = new NodeBus(app(author).vertx(), author.node.name());
           return bus.askHere(bus.addresses().history(bus.jvm()), request, 30_000, SyncReply.class);

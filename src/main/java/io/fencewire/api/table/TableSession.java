@@ -25,7 +25,6 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.table.LastValueMap;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.fencewire.storage.table.TablePolicyFilter;
@@ -674,13 +673,6 @@ final class TableSession<T> {
     public SyncReply read(PullRequest request) {
       synchronized (lock) {
         return server.read(request);
-      }
-    }
-
-    @Override
-    public @Nullable List<Batch> snapshot() {
-      synchronized (lock) {
-        return server.snapshot();
       }
     }
 

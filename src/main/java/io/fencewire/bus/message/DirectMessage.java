@@ -157,8 +157,8 @@ public sealed interface DirectMessage extends BusRecord {
     /** A few more are enough: those that have answered lately are silent. */
     public static final int OTHERS = -1;
 
-    /** Only released nodes answer. They read it as {@link #FEW}. */
-    public static final int RELEASED = -3;
+    /** No node answers. Nodes of 0.6.0 search so for the topics of nodes that this one refuses. */
+    public static final int NOBODY = -3;
 
     /** "A few" in a search for replicas. With fewer offers, every replica has answered. */
     public static final int REPLICA_OFFERS = 16;
@@ -170,7 +170,7 @@ public sealed interface DirectMessage extends BusRecord {
   /** This JVM has gained or lost a service. Not answered. */
   record ServicesChanged() implements DirectMessage {}
 
-  /** To the history verticle: some node searches for one of its services. Not answered. */
+  /** To the history verticle: some node searches for replicas. Not answered. */
   record SearchOverheard(Service service) implements DirectMessage {}
 
   /** To the history verticle: fails unless it provides this service. It may name another to offer. */

@@ -63,7 +63,7 @@ public sealed interface SyncMessage extends BusRecord {
   record CatalogRequest(
       long epoch, long sequence, long after, @Nullable TopicFilter topics, List<SectionSkip> skips)
       implements SyncRequest {
-    /** Digests may come in place of the first page. The third release takes this for 0. */
+    /** Digests may come in place of the first page. */
     public static final long DIGESTS = -1;
 
     /** Skips nothing. */
@@ -154,14 +154,7 @@ public sealed interface SyncMessage extends BusRecord {
     /** A node without a directory. */
     MEMORY,
     /** A node with a directory. */
-    FOLDER,
-    /** A released node. It is polled by topic, and does not list its memory. */
-    RELEASED;
-
-    /** Whether its catalog names every topic that it stores. */
-    public boolean listsAllTopics() {
-      return this != RELEASED;
-    }
+    FOLDER
   }
 
   /**
@@ -705,23 +698,15 @@ public sealed interface SyncMessage extends BusRecord {
    * Sends a request. It is always answered, with a {@link SyncReply}.
    *
    * @param store the store that answered last at this address; 0 for any
-   * @param topics for a released node: the topics to list, or the one to pull from
-   * @param tableTopics for a released node: the topics whose snapshots to merge while listing
    */
-  record SendRequest(
-      ReplicaAddress to,
-      long store,
-      SyncRequest request,
-      List<String> topics,
-      List<String> tableTopics)
-      implements SyncMessage {}
+  record SendRequest(ReplicaAddress to, long store, SyncRequest request) implements SyncMessage {}
 
   /**
    * Starts a search for replicas. Answered with {@link SearchResult} or {@link SyncFailure}.
    *
-   * @param topics also searches for released nodes that have these topics, or tables of them
+   * @param isBeforeGap whether it must find every replica, because a gap or a lack of copies is reported otherwise
    */
-  record FindReplicas(List<String> topics) implements SyncMessage {}
+  record FindReplicas(boolean isBeforeGap) implements SyncMessage {}
 
   /**
    * A search that began after the request has finished, and nothing in it was refused.
@@ -778,8 +763,8 @@ public sealed interface SyncMessage extends BusRecord {
     }
   }
 
-  /** Lists the logs of one topic. Answered with one {@link CatalogPage} of any length. */
-  record ListTopic(String topic) implements SyncMessage {}
+  /** Asks which store this is. Answered with a {@link CatalogPage} without entries. */
+  record AskStoreId() implements SyncMessage {}
 
   /**
    * A replica was found in the background. Not answered.
@@ -797,12 +782,6 @@ public sealed interface SyncMessage extends BusRecord {
     /** An edge node that they don't need. */
     REDUNDANT
   }
-
-  /**
-   * A part of a released node's unnamed table, not yet validated. Answered with {@link
-   * NoticeReceipt} once the tables were given it, or with {@link SyncFailure}.
-   */
-  record MergeSnapshot(PeerId from, String topic, List<Batch> batches) implements SyncMessage {}
 
   /** Asks where the logs of a topic end, without reading a file. Answered with {@link LogEnds}. */
   record AskEnds(String topic) implements SyncMessage {}

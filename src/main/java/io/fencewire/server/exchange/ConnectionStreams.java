@@ -110,7 +110,6 @@ public final class ConnectionStreams {
     private final boolean ours;
     private final String topic;
     private final boolean passes;
-    private final boolean isOurSync;
     private final ArrayDeque<StreamData> waiting = new ArrayDeque<>();
     private final Half toPeer = new Half();
     private final Half fromPeer = new Half();
@@ -121,7 +120,6 @@ public final class ConnectionStreams {
       this.ours = ours;
       this.topic = topic;
       this.passes = topic.startsWith(TopicMessage.OF_NODES);
-      this.isOurSync = ours && topic.startsWith(TopicMessage.OF_KEEPERS);
       this.end = end;
     }
 
@@ -338,11 +336,10 @@ public final class ConnectionStreams {
 
   /** Whether one is open that our applications have opened. */
   public boolean isOpenByUs() {
-    return !streams.isEmpty()
-        && streams.values().stream().anyMatch(stream -> stream.ours && !stream.isOurSync);
+    return !streams.isEmpty() && streams.values().stream().anyMatch(stream -> stream.ours);
   }
 
-  /** Whether the peer has opened one. Its replays count: a released node does not retry them. */
+  /** Whether the peer has opened one. */
   public boolean isOpenByPeer() {
     return streams.values().stream().anyMatch(stream -> !stream.ours);
   }

@@ -299,7 +299,7 @@ final class BlobClient {
     if (search == null || (search.isComplete() && node.now() - searchAt >= SEARCH_MILLIS)) {
       search = orNone(bus.askHere(
                   bus.addresses().history(bus.jvm()),
-                  new SyncMessage.FindReplicas(List.of()),
+                  new SyncMessage.FindReplicas(false),
                   SEARCH_TIMEOUT_MILLIS,
                   SyncMessage.class)
               .compose(reply -> reply instanceof SyncMessage.SearchResult found

@@ -43,12 +43,8 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.NodeKind;
-import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
-import io.fencewire.service.history.legacy.LegacyClient;
-import io.fencewire.service.history.legacy.LegacyServer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.service.reader.LagCounter;
@@ -114,9 +110,6 @@ public final class HistoryVerticle extends VerticleBase {
   private HeldBatchServer held;
 
   @SuppressWarnings("NullAway.Init")
-  private LegacyServer legacyServer;
-
-  @SuppressWarnings("NullAway.Init")
   private DiscoveryAdapter adapter;
 
   @SuppressWarnings("NullAway.Init")
@@ -164,22 +157,13 @@ public final class HistoryVerticle extends VerticleBase {
     adapter = new DiscoveryAdapter(context, bus, peers, kind, millis, random);
     adapter.setGateway(isGateway);
     PeerRightsClient rights = new PeerRightsClient(bus, peers);
-    client = new SyncClient(
-        bus,
-        peers,
-        rights,
-        new LegacyClient(vertx, peers, store, millis),
-        new ReplyWatchdog(vertx, bus, millis),
-        millis,
-        adapter.discovery()::sawLegacyNode);
-
-    legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
+    client = new SyncClient(bus, peers, rights, new ReplyWatchdog(vertx, bus, millis), millis);
     tables = new TableRegistry(
         vertx,
         journal == null ? null : new TableStore(journal.disk(), journal.guard(), journal.network()),
         failures,
         options,
-        (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
+        hasTables -> bus.run(context, () -> adapter.setReplica(journal != null || hasTables)));
     held = new HeldBatchServer(vertx, bus, journal, tables, failures);
     server = new SyncServer(bus, store, held, rights, millis, random);
     return diskThreads
@@ -219,12 +203,10 @@ public final class HistoryVerticle extends VerticleBase {
     adapter.updateKind();
     if (journal != null) {
       adapter.setReplica(true);
-      journal.onTopic(topic -> bus.run(context, () -> legacyServer.offerLogs(topic)));
     }
     return Future.all(
             peers.handle(SyncServer.TOPIC, server::handle),
-            peers.handle(DiscoveryAdapter.TOPIC, adapter::handle),
-            peers.onStream(TopicMessage.OF_KEEPERS, legacyServer::accept))
+            peers.handle(DiscoveryAdapter.TOPIC, adapter::handle))
         .mapEmpty();
   }
 
@@ -293,7 +275,7 @@ public final class HistoryVerticle extends VerticleBase {
     BusRecord record = message.body();
     ReplicaDiscovery discovery = adapter.discovery();
     if (record instanceof FindReplicas find && signs) {
-      discovery.find(find.topics(), result -> NodeBus.answer(message, result));
+      discovery.find(find.isBeforeGap(), result -> NodeBus.answer(message, result));
     } else if (record instanceof FindReplicas) {
       NodeBus.answer(message, new SearchResult(List.of(), false, false));
     } else if (record instanceof TopicUse use) {
@@ -319,8 +301,6 @@ public final class HistoryVerticle extends VerticleBase {
         service.equals(FindProviders.REPLICA) ? adapter.discovery().service() : null;
     if (offered != null) {
       NodeBus.answer(message, new AnnounceService(offered));
-    } else if (legacyServer.provides(service)) {
-      NodeBus.answer(message, new Taken());
     } else {
       NodeBus.fail(message, NodeBus.ABSENT, "this JVM does not provide the service");
     }
@@ -407,17 +387,6 @@ public final class HistoryVerticle extends VerticleBase {
     return askGossip(new AskDeliverableEnds(topic), LogEnds.class).map(LogEnds::ends);
   }
 
-  private void onTable(String topic, boolean isOpen) {
-    legacyServer.offerTable(topic, isOpen);
-    adapter.setReplica(journal != null || legacyServer.hasTables());
-    adapter.discovery().useTable(topic, isOpen);
-  }
-
-  private Future<List<Batch>> snapshot(String topic) {
-    return diskThreads.executeBlocking(
-        () -> Objects.requireNonNullElse(tables.snapshot(topic), List.of()), false);
-  }
-
   /** Purges memory, then segments, then tables and dead letters, then files: each of them could refill the next. */
   private Future<?> forget(Forget command) {
     return bus.call(() -> {
@@ -446,7 +415,7 @@ public final class HistoryVerticle extends VerticleBase {
     Map<String, Long> gauges = new HashMap<>(tables.gauges());
     gauges.compute("readers", (name, none) -> ofGossip.get("cursors"));
     gauges.compute("waiting", (name, none) -> ofGossip.get("cursors_waiting"));
-    gauges.put("streams", server.open() + legacyServer.open());
+    gauges.put("streams", server.open());
     gauges.put("named_readers", readers == null ? 0 : readers.reading());
     gauges.put("dead_letters", readers == null ? 0 : readers.deadLetters());
     boolean isFailing = tables.isFailing()
@@ -464,7 +433,7 @@ public final class HistoryVerticle extends VerticleBase {
             "skipped",
             readers == null ? 0 : readers.skipped(),
             "refused",
-            server.refused() + legacyServer.refused()));
+            server.refused()));
   }
 
   /** Sets whether the node is a site's gateway. */

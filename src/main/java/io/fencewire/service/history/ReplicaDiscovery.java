@@ -13,8 +13,6 @@ import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
-import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.service.history.legacy.LegacyDiscovery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -97,7 +95,6 @@ public final class ReplicaDiscovery {
   private final LongSupplier clock;
   private final RandomGenerator random;
   private final SearchRateLimiter limiter = new SearchRateLimiter();
-  private final LegacyDiscovery legacy;
   private final Map<PeerId, Offer> offers = new BoundedMap<>(1_024);
   private final Map<String, Integer> usedHashes = new HashMap<>();
   private @Nullable Search search;
@@ -127,7 +124,8 @@ public final class ReplicaDiscovery {
   private enum Step {
     PROBE,
     ASK,
-    AWAIT_TOPICS
+    /** All queries have ended. It waits for late offers. */
+    GRACE
   }
 
   /** One search. It runs in the background if no caller waits for it. */
@@ -149,19 +147,17 @@ public final class ReplicaDiscovery {
     this.port = port;
     this.clock = clock;
     this.random = random;
-    this.legacy = new LegacyDiscovery(new TopicSearchPort(), clock, this::jitter, this::wake);
   }
 
   /** Starts a search. The result is a {@link SearchResult} or a {@link SyncFailure}. */
-  public void find(List<String> topics, Consumer<SyncMessage> result) {
+  public void find(boolean isBeforeGap, Consumer<SyncMessage> result) {
     isActive = true;
     List<Consumer<SyncMessage>> earlier = search == null ? List.of() : search.waiters;
-    boolean isBeforeGap = !topics.isEmpty() || (search != null && search.isBeforeGap);
+    boolean wasBeforeGap = search != null && search.isBeforeGap;
     Search next = start();
-    next.isBeforeGap = isBeforeGap;
+    next.isBeforeGap = isBeforeGap || wasBeforeGap;
     next.waiters.addAll(earlier);
     next.waiters.add(result);
-    legacy.require(topics);
     wake();
   }
 
@@ -223,7 +219,6 @@ public final class ReplicaDiscovery {
   public void changed() {
     changedAt = clock.getAsLong();
     period = PERIOD_MIN_MILLIS;
-    legacy.changed();
     schedule(Math.max(changedAt, Math.max(startedAt, overheardAt) + SPACING_MILLIS));
     wake();
   }
@@ -245,15 +240,13 @@ public final class ReplicaDiscovery {
   public void overheard(Service service) {
     if (service.equals(REPLICA)) {
       overheardAt = clock.getAsLong();
-    } else {
-      legacy.overheard();
     }
   }
 
   /** Another node provides a service. */
   public void offered(PeerId peer, Service service) {
     Offer offer = new Offer(clock.getAsLong(), EdgeOffer.parse(service));
-    if (service.equals(REPLICA) || offer.edge != null || legacy.offered(service)) {
+    if (service.equals(REPLICA) || offer.edge != null) {
       Offer previous = offers.remove(peer);
       offers.put(peer, offer);
       boolean isLeftToHubs = edge != null && offer.edge == null && isClosed();
@@ -326,20 +319,6 @@ public final class ReplicaDiscovery {
   /** A topic has got its first cursor, or lost its last. */
   public void useTopic(String topic, boolean isUsed) {
     usedHashes.merge(EdgeOffer.hash(topic), isUsed ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
-    if (!TopicSelector.isPattern(topic)) {
-      legacy.useTopic(topic, isUsed);
-    }
-    wake();
-  }
-
-  void useTable(String topic, boolean isOpen) {
-    legacy.useTable(topic, isOpen);
-    wake();
-  }
-
-  void sawLegacyNode() {
-    legacy.sawNode();
-    wake();
   }
 
   /** Does what is due. */
@@ -357,21 +336,11 @@ public final class ReplicaDiscovery {
             (result, peers) -> probed(current, result, peers));
       } else if (current.step == Step.ASK) {
         ask(current, now);
-      }
-    }
-    if (current != null && current.step == Step.AWAIT_TOPICS && current.dueAt == NEVER) {
-      if (!legacy.isAwaited()) {
+      } else {
         succeed(current);
-      } else if (legacy.failures() >= ATTEMPTS_MAX) {
-        fail(current);
       }
     }
-    boolean isTopicTurn = topology == Topology.OPEN
-        && (search == null
-            || search.step == Step.AWAIT_TOPICS
-            || (search.step == Step.ASK && search.dueAt == NEVER));
-    long topicsAt = isTopicTurn ? legacy.advance() : NEVER;
-    port.wakeAt(Math.min(topicsAt, search == null ? backgroundAt : search.dueAt));
+    port.wakeAt(search == null ? backgroundAt : search.dueAt);
   }
 
   private Search start() {
@@ -425,9 +394,9 @@ public final class ReplicaDiscovery {
     if (isShared
         || countSince(now - (isBackground ? PERIOD_MAX_MILLIS : RECENT_MILLIS)) >= ENOUGH) {
       current.since = Math.min(current.since, now - RECENT_MILLIS);
-      current.step = Step.AWAIT_TOPICS;
-    } else if (limiter.freeAt(false) > now) {
-      current.dueAt = limiter.freeAt(false);
+      succeed(current);
+    } else if (limiter.freeAt() > now) {
+      current.dueAt = limiter.freeAt();
     } else {
       limiter.take(now);
       current.isCutOff = false;
@@ -454,7 +423,7 @@ public final class ReplicaDiscovery {
       current.dueAt = clock.getAsLong();
       current.since = Math.min(current.since, current.dueAt - RECENT_MILLIS); // these stay silent
     } else {
-      current.step = Step.AWAIT_TOPICS;
+      current.step = Step.GRACE;
       current.dueAt = clock.getAsLong() + (current.isBeforeGap ? GRACE_MILLIS : 0);
     }
     wake();
@@ -512,7 +481,6 @@ public final class ReplicaDiscovery {
 
   private void finish(Search current, SyncMessage result) {
     search = null;
-    legacy.release();
     if (topology == Topology.OPEN || topology == Topology.UNKNOWN) {
       period = current.waiters.isEmpty() ? Math.min(PERIOD_MAX_MILLIS, 2 * period) : period;
       schedule(clock.getAsLong() + period);
@@ -530,18 +498,5 @@ public final class ReplicaDiscovery {
   private long jitter() {
     return (long)
         (JITTER_MILLIS * StrictMath.log1p(1_000 * random.nextDouble()) / StrictMath.log1p(1_000));
-  }
-
-  private final class TopicSearchPort implements LegacyDiscovery.Port {
-    @Override
-    public long freeAt(boolean isBackground) {
-      return limiter.freeAt(isBackground);
-    }
-
-    @Override
-    public void search(Service service, long now, Consumer<Boolean> result) {
-      limiter.take(now);
-      port.search(service, FindProviders.RELEASED, result);
-    }
   }
 }

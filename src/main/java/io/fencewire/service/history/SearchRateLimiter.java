@@ -7,13 +7,12 @@ package io.fencewire.service.history;
 final class SearchRateLimiter {
   private static final long INTERVAL_MILLIS = 2_000;
   private static final int BURST = 5;
-  private static final int BACKGROUND_BURST = 2;
 
   private long refilledAt = Long.MIN_VALUE / 2;
 
   /** When the next query may be sent. */
-  long freeAt(boolean isBackground) {
-    return refilledAt - ((isBackground ? BACKGROUND_BURST : BURST) - 1) * INTERVAL_MILLIS;
+  long freeAt() {
+    return refilledAt - (BURST - 1) * INTERVAL_MILLIS;
   }
 
   void take(long now) {

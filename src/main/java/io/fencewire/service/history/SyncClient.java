@@ -15,7 +15,6 @@ import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.HubStateRequest;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
-import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
@@ -31,7 +30,6 @@ import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
-import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.storage.engine.FilteredRequest;
@@ -39,13 +37,12 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Sends sync requests to other nodes, and falls back to the legacy protocol. */
+/** Sends sync requests to other nodes. */
 final class SyncClient {
   /** For all fragments of a reply. Else a peer could hold a round for days. */
   private static final long FRAGMENTS_MILLIS = 120_000;
@@ -53,23 +50,14 @@ final class SyncClient {
   /** The rest of the longest pull takes one round trip. */
   private static final int FRAGMENTS_IN_FLIGHT = ReplyFragmentBuffer.count(SyncMessage.PULL_BYTES);
 
-  /** A node that starts or stops has no handler either. After this time it was downgraded. */
-  private static final long DOWNGRADE_MILLIS = 10_000;
-
-  /** The first release has a lower extension version, and no history. */
-  static final int HISTORY_EXTENSIONS = 3;
-
   /** No node changes its release faster. Asking for each request would slow every publish with copies. */
   private static final long VERSION_MILLIS = 1_000;
 
   private final NodeBus bus;
   private final PeerNetwork peers;
   private final PeerRightsClient rights;
-  private final LegacyClient legacy;
   private final ReplyWatchdog watchdog;
   private final LongSupplier millis;
-  private final Runnable onLegacyNode;
-  private final Map<PeerId, Long> noHandlerSince = new BoundedMap<>(1_024);
   private final Map<PeerId, KnownVersion> versions = new BoundedMap<>(1_024, true);
 
   private record KnownVersion(short extensions, long since) {}
@@ -78,17 +66,13 @@ final class SyncClient {
       NodeBus bus,
       PeerNetwork peers,
       PeerRightsClient rights,
-      LegacyClient legacy,
       ReplyWatchdog watchdog,
-      LongSupplier millis,
-      Runnable onLegacyNode) {
+      LongSupplier millis) {
     this.bus = bus;
     this.peers = peers;
     this.rights = rights;
-    this.legacy = legacy;
     this.watchdog = watchdog;
     this.millis = millis;
-    this.onLegacyNode = onLegacyNode;
   }
 
   Future<SyncReply> send(SendRequest command) {
@@ -122,9 +106,7 @@ final class SyncClient {
                             ask.logs(),
                             ask.wantsSelectors(),
                             ask.wantsLetters())
-                        : new OffsetRequest(ask.rule(), ask.reader(), ask.logs()),
-                    List.of(),
-                    List.of())));
+                        : new OffsetRequest(ask.rule(), ask.reader(), ask.logs()))));
   }
 
   /** An older release acknowledges messages and content in separate requests. Their replies are joined into one. */
@@ -138,9 +120,7 @@ final class SyncClient {
     Future<SyncReply> messages = sendPermitted(new SendRequest(
         command.to(),
         command.store(),
-        new AckRequest(hasMessages ? ack.mode() : AckMode.NOW, ack.logs()),
-        List.of(),
-        List.of()));
+        new AckRequest(hasMessages ? ack.mode() : AckMode.NOW, ack.logs())));
     return !hasFiles
         ? messages
         : messages.compose(reply -> reply instanceof AckReply acks
@@ -210,8 +190,7 @@ final class SyncClient {
       return Future.succeededFuture(refusal);
     }
     FilteredRequest part = SyncRequestFilter.filter(command.request(), own, peer);
-    return exchange(
-            new SendRequest(command.to(), command.store(), part.request(), List.of(), List.of()))
+    return exchange(new SendRequest(command.to(), command.store(), part.request()))
         .map(reply ->
             part.toReply().apply(peer.isAll() ? reply : SyncRequestFilter.withoutDenial(reply)));
   }
@@ -226,24 +205,18 @@ final class SyncClient {
 
   private Future<SyncReply> exchange(SendRequest command) {
     PeerId peer = command.to().peer();
-    if (command.store() == LegacyClient.STORE && command.request() instanceof PullRequest) {
-      return legacy.send(command); // the next listing notices an upgrade
-    }
     long sentAt = millis.getAsLong();
     return call(peer, new StoreCall(command.store(), command.request()))
         .compose(
-            body -> {
-              noHandlerSince.remove(peer);
-              return FutureLoops.decode(
-                      () -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
-                  .compose(first -> first.isEmpty()
-                      ? Future.succeededFuture(body)
-                      : fetchRest(peer, first.get()).recover(problem -> brokenOff(problem, sentAt)))
-                  .compose(whole ->
-                      FutureLoops.decode(() -> SyncCodec.decodeReply(whole, command.request())));
-            },
+            body -> FutureLoops.decode(() -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
+                .compose(first -> first.isEmpty()
+                    ? Future.succeededFuture(body)
+                    : fetchRest(peer, first.get()).recover(problem -> brokenOff(problem, sentAt)))
+                .compose(whole ->
+                    FutureLoops.decode(() -> SyncCodec.decodeReply(whole, command.request()))),
+            // A node that starts or stops has no handler. That says nothing about its store.
             problem -> SyncException.is(problem, Failure.NO_HANDLER)
-                ? fallBack(command)
+                ? Future.failedFuture("the peer's store is not running")
                 : Future.failedFuture(problem));
   }
 
@@ -290,35 +263,5 @@ final class SyncClient {
           Arrays.stream(parts).forEach(whole::bytes);
           return Bytes.wrap(whole.toArray());
         });
-  }
-
-  private Future<SyncReply> fallBack(SendRequest command) {
-    if (command.request() instanceof HolderRequest
-        || command.request() instanceof GroupsRequest
-        || command.request() instanceof HubStateRequest
-        || rights.hasReadRights()) {
-      return Future.failedFuture("the peer's store is not running");
-    }
-    if (command.request() instanceof OffsetRequest) {
-      return Future.failedFuture("its store is not running, or its release reports no offsets");
-    }
-    if (command.request() instanceof AckRequest) {
-      return Future.succeededFuture(
-          new SyncFailure(FailureKind.UNSUPPORTED, "its release does not acknowledge messages"));
-    }
-    PeerId peer = command.to().peer();
-    long now = millis.getAsLong();
-    boolean hadSync = command.store() != 0 && command.store() != LegacyClient.STORE;
-    if (hadSync && now - noHandlerSince.computeIfAbsent(peer, none -> now) < DOWNGRADE_MILLIS) {
-      return Future.failedFuture("the peer's store is not running");
-    }
-    return isBelow(peer, HISTORY_EXTENSIONS).compose(isFirstRelease -> {
-      if (isFirstRelease) {
-        return Future.succeededFuture(
-            new SyncFailure(FailureKind.UNSUPPORTED, "the peer's release stores no messages"));
-      }
-      onLegacyNode.run();
-      return legacy.send(command);
-    });
   }
 }

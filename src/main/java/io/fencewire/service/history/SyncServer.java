@@ -60,10 +60,7 @@ final class SyncServer {
     this.random = random;
   }
 
-  /**
-   * Never fails: a missing bus address would reach the peer as NO_HANDLER, which means a released
-   * node.
-   */
+  /** Never fails, so that the peer learns the cause. */
   Future<Buffer> handle(PeerRequest request) {
     return rights
         .find(request.from())
@@ -96,7 +93,7 @@ final class SyncServer {
     if (call instanceof StoreCall to) {
       return to.store() == 0 || !bus.isClustered()
           ? Future.succeededFuture(true)
-          : store.list(TOPIC).map(empty -> empty.store() == to.store());
+          : store.id().map(id -> id == to.store());
     }
     return Future.succeededFuture(fragments.has(peer, ((FragmentCall) call).id()));
   }

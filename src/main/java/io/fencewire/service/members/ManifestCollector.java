@@ -309,7 +309,7 @@ final class ManifestCollector {
     }
 
     private Future<Boolean> list(CatalogPage page) {
-      if (!page.kind().listsAllTopics() || (store != 0 && page.store() != store)) {
+      if (store != 0 && page.store() != store) {
         return Future.failedFuture("its store does not run");
       }
       store = page.store();
@@ -427,7 +427,7 @@ final class ManifestCollector {
       NodeBus bus = owner.bus();
       return bus.askHere(
               bus.addresses().history(bus.jvm()),
-              new SendRequest(new ReplicaAddress(node, ""), store, request, List.of(), List.of()),
+              new SendRequest(new ReplicaAddress(node, ""), store, request),
               TIMEOUT_MILLIS,
               SyncReply.class)
           .compose(reply -> type.isInstance(reply)

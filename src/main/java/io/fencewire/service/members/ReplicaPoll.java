@@ -59,7 +59,7 @@ final class ReplicaPoll {
         .bus()
         .askHere(
             owner.bus().addresses().history(owner.bus().jvm()),
-            new SyncMessage.FindReplicas(List.of()),
+            new SyncMessage.FindReplicas(false),
             SEARCH_MILLIS,
             SyncMessage.class)
         .transform(reply -> {

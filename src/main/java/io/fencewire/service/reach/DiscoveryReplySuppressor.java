@@ -71,9 +71,8 @@ final class DiscoveryReplySuppressor {
     Known service = of(wanted.service());
     boolean isKnown = service.hasReplied && now - service.repliedAt < AGAIN_NANOS;
     boolean isMeant = wanted.odds() != FindProviders.OTHERS || !isKnown;
-    boolean isForReplicas =
-        ProviderQuery.isOfHistory(wanted.service()) && !wanted.service().isStream();
-    int enough = isForReplicas ? FindProviders.REPLICA_OFFERS : ENOUGH;
+    int enough =
+        ProviderQuery.isOfHistory(wanted.service()) ? FindProviders.REPLICA_OFFERS : ENOUGH;
     if (wanted.odds() < 0 && (!isMeant || service.offers - before >= enough)) {
       return false;
     }

@@ -163,7 +163,7 @@ final class LookupRouter {
           send.accept(edge, message);
         }
       });
-    } else if (wanted == null || wanted.odds() != FindProviders.RELEASED) {
+    } else if (wanted == null || wanted.odds() != FindProviders.NOBODY) {
       recent.remove(subject.key());
       recent.put(subject.key(), new RecentQuery(message, now));
       Stream.concat(ownersOf(ANY).stream(), recipients(subject).stream())
@@ -175,12 +175,10 @@ final class LookupRouter {
   private Collection<PeerId> recipients(Subject query) {
     ProviderQuery wanted = query.wanted();
     Set<PeerId> all = ownersOf(query.key());
-    if (wanted != null && ProviderQuery.isOfHistory(wanted.service())) {
-      return wanted.service().isStream()
-          ? keysOf.keySet()
-          : all; // the second release asks by topic
-    }
-    if (wanted == null || wanted.odds() >= 0 || all.size() <= SAMPLE) {
+    if (wanted == null
+        || ProviderQuery.isOfHistory(wanted.service())
+        || wanted.odds() >= 0
+        || all.size() <= SAMPLE) {
       return all;
     }
     List<PeerId> some = new ArrayList<>(all);

@@ -129,11 +129,11 @@ final class ProviderDiscovery {
    * @param offer publishes that this node provides the service
    */
   void wanted(ProviderQuery wanted, String queryId, Consumer<Service> offer) {
+    if (wanted.odds() == FindProviders.NOBODY) {
+      return;
+    }
     if (ProviderQuery.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
       histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));
-    }
-    if (wanted.odds() == FindProviders.RELEASED) {
-      return;
     }
     if (wanted.odds() >= 0 && !DiscoveryReplySuppressor.isSampled(self, queryId, wanted.odds())) {
       return;
@@ -159,7 +159,6 @@ final class ProviderDiscovery {
   /** What the node's stores offer for a service. One that is slow or fails offers that service. */
   private Future<List<Service>> ofHistory(Service service) {
     List<Future<List<Service>>> replies = histories()
-        .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
         .map(one -> bus.ask(one, new AskService(service), PROBE_MILLIS, BusRecord.class)
             .map(reply -> List.of(reply instanceof AnnounceService own ? own.service() : service))
             .otherwise(problem ->

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -42,7 +41,7 @@ public final class TableRegistry implements TableService {
 
   private final Vertx vertx;
   private final DiskExecutor diskThreads;
-  private final BiConsumer<String, Boolean> onTopic;
+  private final Consumer<Boolean> onHasTables;
   private final @Nullable TableStore store;
   private final FailureLog failures;
   private final WriteMonitor monitor;
@@ -66,18 +65,17 @@ public final class TableRegistry implements TableService {
   /**
    * Creates an empty registry.
    *
-   * @param onTopic told when a topic gets its first table or loses its last; on any thread, in
-   *     order
+   * @param onHasTables told of the first open table, and when the last has closed; on any thread, in order
    */
   public TableRegistry(
       Vertx vertx,
       @Nullable TableStore store,
       FailureLog failures,
       JournalOptions options,
-      BiConsumer<String, Boolean> onTopic) {
+      Consumer<Boolean> onHasTables) {
     this.vertx = vertx;
     this.diskThreads = new DiskExecutor(vertx);
-    this.onTopic = onTopic;
+    this.onHasTables = onHasTables;
     this.store = store;
     this.failures = failures;
     this.monitor = new WriteMonitor(RuntimeEnvironment.of(vertx).nanoTime());
@@ -103,8 +101,8 @@ public final class TableRegistry implements TableService {
     Key key = new Key(topic, name);
     Holder owner;
     synchronized (this) {
-      if (!isOpen(topic)) {
-        onTopic.accept(topic, true);
+      if (keys.isEmpty()) {
+        onHasTables.accept(true);
       }
       keys.put(holder, key);
       owner = holders.putIfAbsent(key, holder);
@@ -141,8 +139,8 @@ public final class TableRegistry implements TableService {
 
   /** The oldest other table of that name takes over the file. */
   private synchronized void remove(Key key, Holder holder) {
-    if (keys.remove(holder) != null && !isOpen(key.topic)) {
-      onTopic.accept(key.topic, false);
+    if (keys.remove(holder) != null && keys.isEmpty()) {
+      onHasTables.accept(false);
     }
     if (holders.remove(key, holder)) {
       keys.forEach((other, itsKey) -> holders.putIfAbsent(itsKey, other));
@@ -253,10 +251,6 @@ public final class TableRegistry implements TableService {
     Set<Key> open = loadedHolders().keySet();
     unchanged.retainAll(open);
     return open.stream().filter(unchanged::add).map(Key::topic).collect(Collectors.toSet());
-  }
-
-  private boolean isOpen(String topic) {
-    return keys.values().stream().anyMatch(key -> key.topic.equals(topic));
   }
 
   @Override
@@ -409,18 +403,5 @@ public final class TableRegistry implements TableService {
     return holder == null
         ? new PullReply(List.of(), request.ranges(), List.of(), null)
         : holder.read(request);
-  }
-
-  /** The batches of a table of this topic, for a released node; null if none may be served. */
-  public @Nullable List<Batch> snapshot(String topic) {
-    Holder holder;
-    synchronized (this) {
-      holder = holders.entrySet().stream()
-          .filter(one -> one.getKey().topic.equals(topic))
-          .map(Map.Entry::getValue)
-          .findFirst()
-          .orElse(null);
-    }
-    return holder == null ? null : holder.snapshot();
   }
 }

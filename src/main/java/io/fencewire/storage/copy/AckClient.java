@@ -645,12 +645,7 @@ public final class AckClient implements StoreWatcher {
       BiConsumer<SyncReply, Boolean> answer) {
     AckRequest request = new AckRequest(mode, queries, true, voucher == null ? null : peer.id);
     port.send(
-        new SendRequest(
-            new ReplicaAddress(voucher == null ? peer.id : voucher, ""),
-            0,
-            request,
-            List.of(),
-            List.of()),
+        new SendRequest(new ReplicaAddress(voucher == null ? peer.id : voucher, ""), 0, request),
         reply -> answer.accept(reply, voucher != null));
   }
 
@@ -899,11 +894,11 @@ public final class AckClient implements StoreWatcher {
     gossip.acknowledged(replica.peer(), query.log(), query.lastBatch());
     LogIndex log = store.signedLog(query.log());
     if (log != null && copy.received.has(MessageRanges.toSet(query.messages()).last())) {
-      RangeSet added = replica.source().isPersistent() || CopyPolicy.isGateway(copy)
+      RangeSet added = replica.isPersistent() || CopyPolicy.isGateway(copy)
           ? PushMonitor.extend(node, replica, log, query.lastBatch())
           : new RangeSet();
       BatchStore disk = store.disk();
-      if (disk != null && replica.source().isPersistent() && copy.declined.isEmpty()) {
+      if (disk != null && replica.isPersistent() && copy.declined.isEmpty()) {
         disk.markReplicated(log.id(), added);
       }
       if (copy.declined.isEmpty()) {

@@ -348,8 +348,7 @@ public final class BacklogRegistry implements BatchAdmission {
     if (to.equals(self)) {
       serve(request, reply);
     } else {
-      port.send(
-          new SendRequest(new ReplicaAddress(to, ""), 0, request, List.of(), List.of()), reply);
+      port.send(new SendRequest(new ReplicaAddress(to, ""), 0, request), reply);
     }
   }
 

@@ -41,15 +41,14 @@ final class CopyReplicaSelector {
   /** The nodes that acknowledge messages. */
   List<ReplicaState> otherNodes() {
     return node.replicas().all().stream()
-        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive())
-        .filter(one -> one.isUsable() && one.source().acknowledgesCopies())
+        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive() && one.isUsable())
         .toList();
   }
 
   /** The reachable nodes that may have a directory. */
   List<ReplicaState> folders() {
     return otherNodes().stream()
-        .filter(one -> !one.source().isMemoryOnly() && !one.isDown())
+        .filter(one -> !one.isMemoryOnly() && !one.isDown())
         .toList();
   }
 

@@ -143,7 +143,7 @@ public final class CopyTracker {
         log.listings().stream()
             .filter(one -> one.table() == null
                 && !one.replica().isExpelled()
-                && !one.replica().source().isMemoryOnly())
+                && !one.replica().isMemoryOnly())
             .forEach(one -> disk.markReplicated(log.id(), one.ranges().copy()));
       }
     }

@@ -115,7 +115,7 @@ final class HubGroupTracker {
   }
 
   private void ask(ReplicaAddress hub) {
-    node.port().send(new SendRequest(hub, 0, new GroupsRequest(), List.of(), List.of()), answer -> {
+    node.port().send(new SendRequest(hub, 0, new GroupsRequest()), answer -> {
       asking.remove(hub.peer());
       if (answer instanceof GroupsReply reply) {
         set(hub.peer(), reply.selectors());

@@ -246,23 +246,20 @@ public final class HubStateTracker {
           before == null ? 0 : before.sequence(),
           logs);
       store.isAsking = true;
-      node.port()
-          .send(
-              new SendRequest(new ReplicaAddress(id, ""), number, request, List.of(), List.of()),
-              answer -> {
-                task.soon();
-                store.isAsking = false;
-                if (before != null && store.last == null) {
-                  return; // its listing is forgotten, so the next round starts again
-                }
-                if (answer instanceof HubStateReply reply) {
-                  take(number, store, reply, sentAt);
-                } else {
-                  store.problem = answer instanceof SyncFailure failure
-                      ? failure.cause()
-                      : "its reply does not match the request";
-                }
-              });
+      node.port().send(new SendRequest(new ReplicaAddress(id, ""), number, request), answer -> {
+        task.soon();
+        store.isAsking = false;
+        if (before != null && store.last == null) {
+          return; // its listing is forgotten, so the next round starts again
+        }
+        if (answer instanceof HubStateReply reply) {
+          take(number, store, reply, sentAt);
+        } else {
+          store.problem = answer instanceof SyncFailure failure
+              ? failure.cause()
+              : "its reply does not match the request";
+        }
+      });
     }
 
     private void take(long number, StoreExchange store, HubStateReply reply, long sentAt) {

@@ -98,9 +98,7 @@ final class VouchServer {
                 new SendRequest(
                     new ReplicaAddress(target.hub, ""),
                     0,
-                    new AckRequest(target.mode, logs, true, null),
-                    List.of(),
-                    List.of()),
+                    new AckRequest(target.mode, logs, true, null)),
                 answer -> {
                   inFlight--;
                   if (answer instanceof AckReply reply) {

@@ -29,7 +29,7 @@ public final class CursorRegistry {
   /** Follows the cursors. */
   public interface Observer {
     /** A cursor is about to open. */
-    void opening(String topic, boolean isTable);
+    void opening(String topic);
 
     /** A cursor has closed. It may have been the last of its topic. */
     void closed(String topic, boolean wasLast);
@@ -100,7 +100,7 @@ public final class CursorRegistry {
     node.store().attach(cursor);
     unsubscribe(asked.id());
     cursors.put(asked.id(), cursor);
-    observer.opening(asked.topic(), asked.kind() == Subscribe.Kind.TABLE);
+    observer.opening(asked.topic());
     uplinkRights.check(cursor);
     cursor.open();
     cursor.setNodeStatus(status.ofReplicas());
@@ -132,7 +132,6 @@ public final class CursorRegistry {
     }
     if (!topic.hasOwnCursor()) {
 
-      node.rounds().release(topic.name);
       node.store().release(topic);
       node.port().topicUse(new TopicUse(topic.name, false));
     }

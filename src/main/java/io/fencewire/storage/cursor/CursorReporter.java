@@ -3,9 +3,7 @@ package io.fencewire.storage.cursor;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.peer.SyncStatus;
-import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.replica.ReplicaContext;
-import io.fencewire.storage.replica.ReplicaState;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -46,19 +44,6 @@ final class CursorReporter {
     } else if (laterError != null) {
       cursor.send(Delivery.Part.ofError(laterError));
       laterError = null;
-    }
-  }
-
-  /** A pattern can't find the topics that only a node of the second release stores. */
-  void reportUnlistedTopics() {
-    String name = cursor.topic.name;
-    for (ReplicaState replica : node.replicas().all()) {
-      if (TopicSelector.isPattern(name) && replica.source().isByTopic() && !replica.isDown()) {
-        String cause = replica.peer() + " runs a release that lists no topics, so pattern '"
-            + TopicSelector.text(name) + "' misses those that only it stores";
-        node.port().report("find a pattern's topics", cause);
-        report(cause);
-      }
     }
   }
 

@@ -40,7 +40,7 @@ final class StatusMonitor {
             && !one.isDown()
             && one.isTrusted()
             && !one.catalog().isTruncated())
-        .filter(one -> !one.source().isMemoryOnly() && one.isDurable() && !one.isUnresponsive())
+        .filter(one -> !one.isMemoryOnly() && one.isDurable() && !one.isUnresponsive())
         .count();
     return new SyncStatus(
         isComparing ? SyncStatus.State.SYNCING : SyncStatus.State.IN_SYNC,

@@ -562,7 +562,6 @@ abstract class StoreCursor implements TopicCursor {
     }
     if (comparedAt < 0 && round.await(recheck).isReady()) {
       comparedAt = node.clock().now();
-      reporter.reportUnlistedTopics();
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
     }
     boolean isReached =

@@ -17,9 +17,7 @@ import io.fencewire.bus.message.SyncMessage.DialFailed;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
-import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
-import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
@@ -41,7 +39,6 @@ import io.fencewire.storage.copy.CopyTracker;
 import io.fencewire.storage.copy.HubStateTracker;
 import io.fencewire.storage.copy.MirrorMonitor;
 import io.fencewire.storage.cursor.CursorRegistry;
-import io.fencewire.storage.cursor.LegacySnapshotMerger;
 import io.fencewire.storage.cursor.SeekResolver;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
@@ -262,10 +259,10 @@ public final class ReplicationEngine {
 
   private final class CursorObserver implements CursorRegistry.Observer {
     @Override
-    public void opening(String topic, boolean isTable) {
+    public void opening(String topic) {
       replicas.setActive(true);
       notifier.flush();
-      catalogs.use(topic, isTable);
+      catalogs.use(topic);
     }
 
     @Override
@@ -523,10 +520,8 @@ public final class ReplicationEngine {
       replicas.changed();
     } else if (message instanceof DialFailed dial) {
       replicas.dialFailed(dial.mayBeBusy());
-    } else if (message instanceof ListTopic list) {
-      reply.accept(catalog.list(store.logs(list.topic())));
-    } else if (message instanceof MergeSnapshot snapshot) {
-      new LegacySnapshotMerger(context).merge(snapshot, reply);
+    } else if (message instanceof SyncMessage.AskStoreId) {
+      reply.accept(catalog.emptyPage());
     } else if (message instanceof AskOffsets ask) {
       new SeekResolver(context, reply).find(ask);
     } else if (message instanceof AskOffsetsAtTime ask) {

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,6 @@ final class BatchIndex {
   private final Map<LogId, HiddenLog> hidden = new LinkedHashMap<>();
   private Map<SegmentInfo, Map<LogId, Long>> discardedEnds = new LinkedHashMap<>();
   private List<VoidRange> voided = new ArrayList<>();
-  private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
 
   BatchIndex(@Nullable PeerId self, BiConsumer<LogId, LogFloor> raiseFloor) {
@@ -72,9 +70,6 @@ final class BatchIndex {
       log.position = others.size();
       others.add(log);
       logs.put(id, log);
-      if (log.position == 0) {
-        topicListener.accept(topic);
-      }
     }
     if (number < log.firstNumber) {
       log.firstNumber = number;
@@ -556,10 +551,5 @@ final class BatchIndex {
 
   synchronized long queuedBytes(RetentionClass retentionClass) {
     return queued.getOrDefault(retentionClass, 0L);
-  }
-
-  synchronized void onTopic(Consumer<String> listener) {
-    topicListener = listener;
-    topics.keySet().forEach(listener);
   }
 }

@@ -581,11 +581,6 @@ public final class DiskJournal implements BatchStore, Closeable {
     batchListener = listener;
   }
 
-  /** Reports each stored topic, and each new one, on any thread. */
-  public void onTopic(Consumer<String> listener) {
-    index.onTopic(listener);
-  }
-
   /** The metadata records whose names have this prefix. */
   public Map<String, Bytes> metadata(String prefix) {
     Map<String, Bytes> some = new LinkedHashMap<>();

@@ -28,15 +28,12 @@ public final class CatalogFetcher {
   }
 
   /** A cursor has opened. */
-  public void use(String topic, boolean isTable) {
-    boolean isNew = usedTopics.add(topic);
-    for (ReplicaState replica : replicas.all()) {
-      if (isTable) {
-        replica.source().tableOpened(topic);
-      }
-      if (isNew && replica.catalog().isTruncated()) {
-        replica.catalog().invalidated();
-      }
+  public void use(String topic) {
+    if (usedTopics.add(topic)) {
+      replicas.all().stream()
+          .map(ReplicaState::catalog)
+          .filter(CatalogProgress::isTruncated)
+          .forEach(CatalogProgress::invalidated);
     }
   }
 

@@ -40,7 +40,6 @@ final class CatalogRead {
   private final ReplicaState replica;
 
   private final @Nullable TopicFilter filter;
-  private final CatalogSource.TopicPoll poll;
   private long epoch;
   private long since;
   private long firstSequence = -1;
@@ -56,24 +55,6 @@ final class CatalogRead {
     this.replica = replica;
     epoch = replica.catalog().epoch();
     since = replica.catalog().readBegan();
-    poll = replica
-        .source()
-        .readBegan(
-            !replica.catalog().isListed(),
-            shared.usedTopics,
-            this::hasTable,
-            this::hasHoles,
-            node.clock().now());
-  }
-
-  private boolean hasTable(String name) {
-    TopicIndex topic = store.findTopic(name);
-    return topic != null && !topic.tables().isEmpty();
-  }
-
-  private boolean hasHoles(String name) {
-    return store.topic(name).tables().stream()
-        .anyMatch(table -> !table.unlisted().isEmpty());
   }
 
   void start() {
@@ -83,28 +64,20 @@ final class CatalogRead {
   private void ask(long after) {
     long sentAt = node.clock().now();
     CatalogRequest request = new CatalogRequest(epoch, since, after, filter, skips);
-    // Only the second release needs them, and a hub's pattern may have topics for each device.
-    List<String> topics =
-        node.topology().isOfFleet(replica) ? List.of() : store.expand(poll.topics());
-    node.port()
-        .send(
-            new SendRequest(
-                replica.address(), replica.store(), request, topics, poll.tableTopics()),
-            reply -> {
-              if (!replica.isActive()) {
-                replica.catalog().readAborted();
-                node.replicas().changed();
-              } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
-                take(page, sentAt);
-              } else {
-                failed(
-                    reply instanceof SyncFailure failure
-                        ? failure
-                        : new SyncFailure(
-                            FailureKind.TEMPORARY, "its catalog is malformed or too long"),
-                    sentAt);
-              }
-            });
+    node.port().send(new SendRequest(replica.address(), replica.store(), request), reply -> {
+      if (!replica.isActive()) {
+        replica.catalog().readAborted();
+        node.replicas().changed();
+      } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
+        take(page, sentAt);
+      } else {
+        failed(
+            reply instanceof SyncFailure failure
+                ? failure
+                : new SyncFailure(FailureKind.TEMPORARY, "its catalog is malformed or too long"),
+            sentAt);
+      }
+    });
   }
 
   private void take(CatalogPage page, long sentAt) {
@@ -114,7 +87,7 @@ final class CatalogRead {
       failed(new SyncFailure(FailureKind.TEMPORARY, "the store's JVM does not run"), sentAt);
       return;
     }
-    if (page.store() != replica.store() && replica.source().isPersistent()) {
+    if (page.store() != replica.store() && replica.isPersistent()) {
       node.replicas().retireListings(replica);
     }
     boolean hasRestarted = page.store() != replica.store() || page.epoch() != epoch;
@@ -245,10 +218,10 @@ final class CatalogRead {
         && store.isOwn(log)
         && entry.table() == null
         && !replica.isExpelled()
-        && !replica.source().isMemoryOnly()) {
+        && !replica.isMemoryOnly()) {
       disk.markReplicated(log.id(), ranges.copy());
     }
-    if (store.isOwn(log) && replica.source().isPersistent() && !replica.isOwnJvm()) {
+    if (store.isOwn(log) && replica.isPersistent() && !replica.isOwnJvm()) {
       shared.acks.sawStore(replica.peer());
     }
     node.pulls().check(log);
@@ -288,9 +261,7 @@ final class CatalogRead {
     if (replica.origin() == ReplicaState.Origin.NODE && !replica.isDown()) {
       node.replicas().setSecondaries(replica, last.siblings());
     }
-    if (!replica.source().hasNotices() && replica.isConnected()) {
-      replica.catalog().requestedBy(replica.source().pollAt());
-    } else if (last.sequence() != firstSequence) {
+    if (last.sequence() != firstSequence) {
       shared.noticed.accept(replica);
     }
   }
@@ -306,7 +277,6 @@ final class CatalogRead {
   }
 
   private void failed(SyncFailure failure, long sentAt) {
-    replica.source().readFailed(poll);
     replica.listingFailed(failure.kind(), sentAt);
     if (!replica.isDown()
         && (failure.kind() == FailureKind.READ_ERROR

@@ -84,8 +84,7 @@ public final class ChangeNotifier {
   /** A peer may have listed only another JVM's store, and so does not watch this one. */
   private void notifyPeers() {
     replicas.all().stream()
-        .filter(one -> one.isConnected() && !one.isOwnJvm())
-        .filter(one -> !one.isUnsupported() && one.source().hasNotices())
+        .filter(one -> one.isConnected() && !one.isOwnJvm() && !one.isUnsupported())
         .forEach(one -> due.add(one.address()));
     task.soon();
   }
@@ -254,7 +253,7 @@ public final class ChangeNotifier {
   }
 
   private void send(ReplicaAddress address, int farRetries) {
-    port.send(new SendRequest(address, 0, new ChangeNotice(), List.of(), List.of()), reply -> {
+    port.send(new SendRequest(address, 0, new ChangeNotice()), reply -> {
       if (!(reply instanceof SyncFailure failure) || failure.kind() == FailureKind.UNSUPPORTED) {
         return;
       }

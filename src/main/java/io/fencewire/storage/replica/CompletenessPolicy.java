@@ -210,7 +210,7 @@ public final class CompletenessPolicy {
    *
    * @param awaitsAdmission whether a hub may be about to admit this node. "Caught up" then waits longer
    * @param isFailing whether the last attempt at a lookup has failed
-   * @param needsLookup whether the last lookup did not cover the round's topics
+   * @param needsLookup whether the round needs a lookup that began later than the last
    */
   static CursorWait beforeRound(
       Purpose purpose,
@@ -276,10 +276,8 @@ public final class CompletenessPolicy {
           .on(member);
     }
     CursorWait wait = CursorWait.of(CATALOG).on(member);
-    boolean mayUseLastListing = purpose != Purpose.HOLE
-        && catalog.isListed()
-        && member.source().hasNotices()
-        && catalog.isReading();
+    boolean mayUseLastListing =
+        purpose != Purpose.HOLE && catalog.isListed() && catalog.isReading();
     if (mayUseLastListing && !catalog.isStale()) {
       return wait.withDeadline(catalog.readSince() + IN_SYNC_MILLIS, now);
     }

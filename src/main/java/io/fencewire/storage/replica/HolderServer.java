@@ -156,7 +156,7 @@ public final class HolderServer {
 
     /** It counts only as a hint: an edge link shows a table's new ranges minutes after the log's. */
     private static boolean isInMemory(LogIndex.Listing listing) {
-      return listing.table() == null && listing.replica().source().isMemoryOnly();
+      return listing.table() == null && listing.replica().isMemoryOnly();
     }
 
     private boolean lacksTable() {
@@ -204,7 +204,7 @@ public final class HolderServer {
             || !mayName(replica)) {
           continue;
         }
-        if (replica.source().isByTopic() || replica.catalog().isTruncated()) {
+        if (replica.catalog().isTruncated()) {
           name(replica, 0); // this node does not know all that it has
         } else if (!replica.catalog().isListed()) {
           awaitOrName(replica);
@@ -237,7 +237,7 @@ public final class HolderServer {
     private void findOtherHubs() {
       if (hasUnknownHolders && (request.table() == null || lacksTable())) {
         node.replicas().beyondEdge().stream()
-            .filter(one -> !topology.answersFor(one) && one.source().isPersistent() && mayName(one))
+            .filter(one -> !topology.answersFor(one) && one.isPersistent() && mayName(one))
             .limit(ReplicaSet.PARTNERS_MAX)
             .forEach(one -> name(one, 0));
       }
@@ -282,7 +282,7 @@ public final class HolderServer {
       }
       node.replicas().all().stream()
           .filter(one -> topology.isListedByGossip(one)
-              && one.source().isPersistent()
+              && one.isPersistent()
               && one.catalog().readSince() <= log.liveAt()
               && mayName(one)
               && unlisted.next(lastListed(log, one) + 1)

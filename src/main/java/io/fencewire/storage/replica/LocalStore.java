@@ -17,7 +17,6 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -289,16 +288,6 @@ public final class LocalStore {
   public List<LogIndex> select(String name) {
     return selectTopics(name).stream()
         .flatMap(topic -> topic.logs.values().stream())
-        .toList();
-  }
-
-  /** Replaces each pattern with its known topics, for a replica that is asked by topic. */
-  List<String> expand(Collection<String> names) {
-    return names.stream()
-        .flatMap(name -> TopicSelector.isPattern(name)
-            ? selectTopics(name).stream().map(topic -> topic.name)
-            : Stream.of(name))
-        .distinct()
         .toList();
   }
 

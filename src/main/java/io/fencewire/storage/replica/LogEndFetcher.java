@@ -22,7 +22,7 @@ import java.util.Set;
 
 /** Fetches the signed batches that prove where evicted logs end. Each replica has one request at a time. */
 public final class LogEndFetcher {
-  /** Ends are listed and pulled as a table of this name, which older nodes ignore. */
+  /** Ends are listed and pulled as a table of this name. */
   public static final String TABLE = "\0end";
 
   private static final int LOGS_MAX = 256;
@@ -116,9 +116,7 @@ public final class LogEndFetcher {
       PullRequest request = new PullRequest(
           List.copyOf(asked.values()), Batch.SIZE_MAX, Long.MAX_VALUE, new TableName(topic, TABLE));
       busy.add(replica);
-      port.send(
-          new SendRequest(replica.address(), replica.store(), request, List.of(topic), List.of()),
-          this::handle);
+      port.send(new SendRequest(replica.address(), replica.store(), request), this::handle);
     }
 
     private void handle(SyncReply answer) {

@@ -76,7 +76,7 @@ final class PullPipeline {
 
   /** One pull at a time fills a narrow link. */
   private boolean isPipelined() {
-    return replica.source().pipelinesPulls() && serialPulls == 0 && window >= replyBytesMax / 8;
+    return serialPulls == 0 && window >= replyBytesMax / 8;
   }
 
   private int replyBytes() {

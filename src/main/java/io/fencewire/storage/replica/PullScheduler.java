@@ -264,14 +264,10 @@ public final class PullScheduler {
 
   private SourceQueue queue(LogIndex log, ReplicaState replica) {
     SourceQueue source = sources.computeIfAbsent(
-        new Lane(replica, isSlow(log, replica)),
+        new Lane(replica, gossip.hasSlowValidator(log.topic().name)),
         lane -> new SourceQueue(lane, cacheBytes, clock.tick()));
     active.add(source);
     return source;
-  }
-
-  private boolean isSlow(LogIndex log, ReplicaState replica) {
-    return gossip.hasSlowValidator(log.topic().name) && replica.source().pipelinesPulls();
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
@@ -381,7 +377,7 @@ public final class PullScheduler {
         gossip,
         port,
         replica,
-        log -> !source.isSlow && isSlow(log, replica));
+        log -> !source.isSlow && gossip.hasSlowValidator(log.topic().name));
     Iterator<LogIndex> queue = logs.iterator();
     // Logs that need another kind of request stay in the queue. The search for more is bounded.
     int skipped = 0;
@@ -412,7 +408,7 @@ public final class PullScheduler {
 
   /** Queues a log in the other lane, if its validator has become slow or has recovered. */
   private boolean changesLane(LogIndex log, SourceQueue source, boolean isDemand) {
-    if (isSlow(log, source.replica) == source.isSlow) {
+    if (gossip.hasSlowValidator(log.topic().name) == source.isSlow) {
       return false;
     }
     SourceQueue other = queue(log, source.replica);

@@ -115,8 +115,7 @@ final class PullTransfer {
     boolean fits = retentionClass == forClass
         && table == forTable
         && !asked.containsKey(log.id())
-        && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX
-        && (!replica.source().isByTopic() || topic.equals(log.topic().name));
+        && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX;
     if (!ranges.isEmpty() && !fits) {
       return false;
     }
@@ -239,15 +238,13 @@ final class PullTransfer {
         bytesMax,
         ageMax,
         table == null ? null : new TableName(topic, table.name()));
-    port.send(
-        new SendRequest(replica.address(), replica.store(), request, List.of(topic), List.of()),
-        answer -> {
-          millis = clock.now() - sentAt;
-          heldReply = () -> handle(request, answer, done);
-          if (isOldest) {
-            becomeOldest();
-          }
-        });
+    port.send(new SendRequest(replica.address(), replica.store(), request), answer -> {
+      millis = clock.now() - sentAt;
+      heldReply = () -> handle(request, answer, done);
+      if (isOldest) {
+        becomeOldest();
+      }
+    });
   }
 
   /** Cuts each log's range to about this size. Returns false if the sizes can't be predicted. */

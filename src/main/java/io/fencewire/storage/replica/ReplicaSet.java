@@ -184,9 +184,7 @@ public final class ReplicaSet {
     return atConfiguredAddresses.stream()
         .filter(peer -> {
           ReplicaState replica = find(new ReplicaAddress(peer, ""));
-          return replica != null
-              && replica.source().isPersistent()
-              && !replica.source().isByTopic();
+          return replica != null && replica.isPersistent();
         })
         .toList();
   }
@@ -262,8 +260,7 @@ public final class ReplicaSet {
 
   /** Whether a peer is connected whose memory only gossip can tell. */
   boolean hasGossipOnlyPeer() {
-    return all.stream()
-        .anyMatch(one -> one.isConnected() && (!one.isTrusted() || !one.source().listsMemory()));
+    return all.stream().anyMatch(one -> one.isConnected() && !one.isTrusted());
   }
 
   public void connected(ReplicaAddress address, boolean canSync) {

@@ -5,11 +5,11 @@ import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class ReplicaState {
   private final ReplicaReputation score;
   private final TaskScheduler clock;
   private final CatalogProgress catalog;
-  private final CatalogSource source = new CatalogSource();
+  private @Nullable StoreKind kind; // null until it has answered
   private final Map<Long, ReplicaState> secondaries = new LinkedHashMap<>();
 
   /** What it has sent that the policy denies. That is not pulled again while it lists it. */
@@ -102,7 +102,6 @@ public final class ReplicaState {
     links++;
     lifecycle = lifecycle == Lifecycle.REPLACED ? Lifecycle.ACTIVE : lifecycle;
     isUnsupported = !canSync;
-    source.connected();
     met();
   }
 
@@ -162,17 +161,9 @@ public final class ReplicaState {
 
   // Events of requests.
 
-  /** A round needs a new listing of these topics. */
-  void joinedRound(Collection<String> topics) {
-    catalog.requested();
-    if (!isUnsupported) {
-      source.requested(topics);
-    }
-  }
-
   void pageArrived(CatalogPage page) {
     store = page.store();
-    source.answered(page.kind());
+    kind = page.kind();
     isMirrored = page.isMirrored();
   }
 
@@ -302,7 +293,7 @@ public final class ReplicaState {
 
   /** A request to its store. */
   SendRequest request(SyncMessage.SyncRequest request) {
-    return new SendRequest(address, store, request, List.of(), List.of());
+    return new SendRequest(address, store, request);
   }
 
   /** The id of the store that answered last; 0 if none has. */
@@ -334,8 +325,14 @@ public final class ReplicaState {
     return catalog;
   }
 
-  public CatalogSource source() {
-    return source;
+  /** Whether it has said that it has a directory. */
+  public boolean isPersistent() {
+    return kind == StoreKind.FOLDER;
+  }
+
+  /** Whether it has said that it has none. */
+  public boolean isMemoryOnly() {
+    return kind == StoreKind.MEMORY;
   }
 
   public ReplicaReputation score() {
@@ -419,7 +416,7 @@ public final class ReplicaState {
 
   /** Whether it is worth reaching without a connection. */
   public boolean isDurable() {
-    return isFound || source.isPersistent() || (!source.listsMemory() && catalog.ranges() > 0);
+    return isFound || isPersistent();
   }
 
   boolean isSuspect() {

@@ -153,7 +153,7 @@ public final class ReplicaTopology {
 
   /** Whether this is an edge node of which a store upstream has a directory. */
   public boolean isStoredUpstream() {
-    return isEdge() && upstream().anyMatch(one -> one.source().isPersistent());
+    return isEdge() && upstream().anyMatch(one -> one.isPersistent());
   }
 
   /** Whether this JVM has a way to a hub, or is the hub of a peer that is no gateway. */
@@ -298,8 +298,7 @@ public final class ReplicaTopology {
   }
 
   private boolean hasStoringGateway() {
-    return !hubsByGateway.isEmpty()
-        && with(Relation.GATEWAY).anyMatch(one -> one.source().isPersistent());
+    return !hubsByGateway.isEmpty() && with(Relation.GATEWAY).anyMatch(one -> one.isPersistent());
   }
 
   /** Whether a replica passes on the messages of devices that are no peers of this hub. */
@@ -321,7 +320,7 @@ public final class ReplicaTopology {
       case FULL_PEER, GATEWAY_HUB, FAR_REPLICA -> true;
       case OWN_JVM, OLD_FULL_PEER, EDGE_PEER, GATEWAY, FAR_EDGE -> false;
     };
-    return carriesAll && !replica.source().isMemoryOnly() && !replica.source().isByTopic();
+    return carriesAll && !replica.isMemoryOnly();
   }
 
   /** Whether this node learns only from a replica of the batches beyond its catalog. Other nodes find those in a search. */
@@ -401,8 +400,7 @@ public final class ReplicaTopology {
   public List<ReplicaState> copyHubs() {
     return isEdge()
         ? with(Relation.FULL_PEER)
-            .filter(
-                one -> one.origin() == ReplicaState.Origin.NODE && one.source().isPersistent())
+            .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isPersistent())
             .toList()
         : List.of();
   }

@@ -45,7 +45,6 @@ public final class RoundScheduler {
   private final Set<String> uncopiedTopics = new LinkedHashSet<>();
   private final List<SyncRound> running = new ArrayList<>();
   private final Map<RoundKey, SyncRound> latest = new BoundedMap<>(TOPICS_MAX);
-  private final Set<String> searchedTopics = new HashSet<>();
 
   // The last search since the node got its first link or lost its last; null if there is none.
   private @Nullable SearchResult discovery;
@@ -145,16 +144,8 @@ public final class RoundScheduler {
     changedTick = clock.tick();
     if (hadLinks != replicas.hasLinks() || (discovery != null && !discovery.hasPeers())) {
       discovery = null;
-      searchedTopics.clear();
       linkChanges++;
       retryAt = 0;
-    }
-  }
-
-  /** A topic's last cursor has closed. */
-  public void release(String topic) {
-    if (searchedTopics.size() > TOPICS_MAX) {
-      searchedTopics.remove(topic);
     }
   }
 
@@ -202,8 +193,7 @@ public final class RoundScheduler {
   private boolean admit(SyncRound round) {
     // An application that asks before it has a peer may be about to dial several.
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
-    boolean needsLookup = (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick)
-        || (round.purpose != SyncRound.Purpose.HOLE && !unsearched(round).isEmpty());
+    boolean needsLookup = round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick;
     return round.admit(CompletenessPolicy.beforeRound(
         round.purpose,
         replicas.links(),
@@ -216,13 +206,6 @@ public final class RoundScheduler {
 
   private boolean wasSettled() {
     return discovery != null && discovery.isSettled();
-  }
-
-  /** A search by topic takes long, so it is awaited only if a replica needs one. */
-  private List<String> unsearched(SyncRound round) {
-    return replicas.all().stream().anyMatch(one -> one.source().isByTopic() && !one.isDown())
-        ? round.topics.stream().filter(topic -> !searchedTopics.contains(topic)).toList()
-        : List.of();
   }
 
   private void search() {
@@ -243,7 +226,6 @@ public final class RoundScheduler {
     }
     Set<String> topics =
         new LinkedHashSet<>(searchingRound == null ? List.of() : searchingRound.topics);
-    waiting.values().forEach(round -> topics.addAll(unsearched(round)));
     topics.addAll(uncopiedTopics);
     uncopiedTopics.clear();
     // A dial may have begun since. One more probe is quicker than the wait for peers.
@@ -255,7 +237,7 @@ public final class RoundScheduler {
       isSearching = true;
       long tick = clock.tick();
       long changes = linkChanges;
-      port.search(new FindReplicas(store.expand(topics)), result -> {
+      port.search(new FindReplicas(!topics.isEmpty()), result -> {
         isSearching = false;
         if (changes == linkChanges) {
           searchedTick = result == null ? searchedTick : tick;
@@ -273,7 +255,6 @@ public final class RoundScheduler {
     }
     failures = 0;
     discovery = result;
-    searchedTopics.addAll(topics);
     result.authors().forEach(replicas::foundAuthor);
     if (result.authors().size() > ReplicaSet.AUTHORS_MAX) {
       report(ReplicaSet.TOO_MANY_AUTHORS, topics);

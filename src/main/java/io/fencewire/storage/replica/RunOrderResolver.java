@@ -114,10 +114,8 @@ final class RunOrderResolver {
     if (!question.search.await(task).isEmpty()) {
       return false;
     }
-    boolean isKnown = question
-        .source
-        .map(one -> one.isAvailable() && !one.source().isMemoryOnly())
-        .orElse(true);
+    boolean isKnown =
+        question.source.map(one -> one.isAvailable() && !one.isMemoryOnly()).orElse(true);
     question.logs.forEach((log, extensions) -> {
       asked.remove(log);
       log.sourceAnswered(isKnown, extensions);
@@ -152,7 +150,7 @@ final class RunOrderResolver {
             null,
             newest.values().stream().map(log -> HolderRequest.before(log.id())).toList()),
         List.of(),
-        one -> !one.source().isByTopic() && !authors.equals(Set.of(one.peer())),
+        one -> !authors.equals(Set.of(one.peer())),
         new HashSet<>());
     source.map(Stream::of).orElseGet(this::hubs).forEach(one -> search.add(one, 0));
     asked.addAll(logs);

@@ -214,14 +214,9 @@ public final class StoreCatalog {
     return sequence;
   }
 
-  /** One page with all stored batches of these logs. */
-  public CatalogPage list(List<LogIndex> logs) {
-    return page(
-        0,
-        logs.stream()
-            .filter(log -> !log.served(false).isEmpty())
-            .map(log -> entry(log, null, 0, log.served(false), SyncMessage.RANGES_MAX))
-            .toList());
+  /** A page that only names this store. */
+  public CatalogPage emptyPage() {
+    return page(0, List.of());
   }
 
   static List<CatalogEntry> entries(LogIndex log, boolean isToOwnJvm, boolean withEmpty) {

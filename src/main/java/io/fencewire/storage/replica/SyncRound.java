@@ -113,16 +113,16 @@ public final class SyncRound {
       if (replicas.topology().isRedundant(replica)) {
         continue; // only the search before a gap adds some
       }
-      boolean isUnknown = !replica.catalog().isListed() || !replica.source().hasNotices();
       boolean isPartner = replica.isDown()
           ? !replica.catalog().wasEverListed()
               && replica.wasUpWithin(CompletenessPolicy.UNANSWERED_MILLIS)
-          : isUnknown || (purpose == Purpose.HOLE && far++ < ReplicaSet.PARTNERS_MAX);
+          : !replica.catalog().isListed()
+              || (purpose == Purpose.HOLE && far++ < ReplicaSet.PARTNERS_MAX);
       if (replica.isConnected() || (isPartner && purpose != Purpose.LOCAL)) {
         members.add(replica);
       }
     }
-    members.forEach(member -> member.joinedRound(topics));
+    members.forEach(member -> member.catalog().requested());
   }
 
   private static boolean isDeviceWithoutNews(ReplicaState replica, ReplicaSet replicas) {

@@ -360,18 +360,6 @@ public final class TableReplica {
     return isWhole;
   }
 
-  /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
-  public @Nullable List<Batch> snapshot() {
-    return isStale()
-        ? null
-        : held().stream()
-            .filter(one -> one.batch().time() > horizon.time()
-                || one.marks().size() == one.batch().count())
-            .map(Kept::batch)
-            .filter(batch -> batch.verdicts().isEmpty())
-            .toList();
-  }
-
   Saved save() {
     compact();
     return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale), lacking));

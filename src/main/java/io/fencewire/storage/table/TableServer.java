@@ -7,9 +7,6 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.TableRevision;
 import io.fencewire.bus.message.TableSummary;
-import io.fencewire.protocol.wire.Batch;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Decides whether other nodes may copy a table, and answers their pulls. */
 public final class TableServer {
@@ -71,11 +68,6 @@ public final class TableServer {
     return isWithheld() && !replica.isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table is full")
         : replica.read(request);
-  }
-
-  /** All batches that it holds; null while it is withheld. */
-  public @Nullable List<Batch> snapshot() {
-    return isWithheld() ? null : replica.snapshot();
   }
 
   private boolean mayList(boolean isBound) {

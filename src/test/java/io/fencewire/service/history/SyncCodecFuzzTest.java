@@ -8,7 +8,6 @@ import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.service.history.legacy.LegacySamples;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,7 +36,6 @@ class SyncCodecFuzzTest {
         body,
         bytes -> Optional.ofNullable(SyncCodec.decodeFragment(bytes, 1)),
         one -> one.map(SyncCodec::encodeFragment).orElse(body));
-    LegacySamples.checkDecoders(body);
     check(body, bytes -> TopologyProbeCodec.decodeProbe(bytes.unwrap()), probe -> {
       ByteWriter out = new ByteWriter(0).u8(1).u8(probe.peers().size());
       probe.peers().forEach(out::bytes);
@@ -59,7 +57,6 @@ class SyncCodecFuzzTest {
             SyncCodecTest.replies().map(SyncCodec::encodeReply),
             SyncCodecCopiesTest.calls().map(SyncCodec::encodeCall),
             SyncCodecCopiesTest.replies().map(SyncCodec::encodeReply),
-            LegacySamples.frames(),
             others)
         .flatMap(some -> some)
         .map(Bytes::toArray);

@@ -1,9 +1,6 @@
 package io.fencewire.service.history;
 
 import static io.fencewire.Ear.await;
-import static io.fencewire.service.history.SyncSamples.LOG;
-import static io.fencewire.service.history.SyncSamples.TOPIC;
-import static io.fencewire.service.history.SyncSamples.batch;
 import static io.fencewire.service.history.SyncSamples.batches;
 import static io.fencewire.service.history.SyncSamples.page;
 import static io.fencewire.service.history.SyncSamples.peer;
@@ -13,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Ear;
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PeerStream;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
@@ -21,12 +17,9 @@ import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.bus.message.SyncMessage.AgedBatch;
-import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
-import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
@@ -34,7 +27,6 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
@@ -43,30 +35,19 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.NodeKind;
-import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.ServerOptions;
-import io.fencewire.service.history.legacy.LegacyClient;
-import io.fencewire.service.history.legacy.LegacySamples;
-import io.fencewire.service.history.legacy.LegacyServer;
-import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.storage.journal.JournalOptions;
-import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +55,6 @@ import org.junit.jupiter.api.Test;
 /** Sync requests between real servers, with a script in place of each store. */
 class SyncTransportTest {
   private static final CatalogRequest LIST = new CatalogRequest(0, 0, 0);
-  private static final LogRange ALL = new LogRange(LOG, 1, 40);
 
   private final Vertx vertx = Vertx.vertx();
   private final List<SyncMessage> heard = new CopyOnWriteArrayList<>();
@@ -119,20 +99,6 @@ class SyncTransportTest {
       return this;
     }
 
-    /** Speaks the legacy protocol alone. */
-    TestNode asReleased(List<Batch> table) {
-      LegacyServer legacy = new LegacyServer(
-          vertx, new LocalStoreClient(bus), () -> 0, topic -> Future.succeededFuture(table));
-      legacy.offerLogs(TOPIC);
-      legacy.offerTable(TOPIC, true);
-      return takingStreams(legacy::accept);
-    }
-
-    TestNode takingStreams(Handler<PeerStream> handler) {
-      await(network.onStream(TopicMessage.OF_KEEPERS, handler));
-      return this;
-    }
-
     PeerId connect() {
       await(asker.network.connect(server.listening().toString()));
       return id;
@@ -144,20 +110,12 @@ class SyncTransportTest {
         asker.bus.askHere(asker.bus.addresses().history(""), command, 20_000, SyncMessage.class));
   }
 
-  private SyncMessage send(PeerId to, long store, SyncRequest request, String... tables) {
-    return ask(new SendRequest(
-        new ReplicaAddress(to, ""), store, request, List.of(TOPIC), List.of(tables)));
+  private SyncMessage send(PeerId to, long store, SyncRequest request) {
+    return ask(new SendRequest(new ReplicaAddress(to, ""), store, request));
   }
 
   private static FailureKind kind(SyncMessage reply) {
     return ((SyncFailure) reply).kind();
-  }
-
-  private static SyncReply fortyBatches(SyncMessage question) {
-    if (question instanceof ServeRequest serve && serve.request() instanceof PullRequest request) {
-      return reply(List.of(batch(LOG, request.ranges().get(0).from(), 20_000, 0)));
-    }
-    return page(1, ALL);
   }
 
   @Test
@@ -212,54 +170,19 @@ class SyncTransportTest {
 
   @Test
   @Tag("slow")
-  void aNodeWithoutHandlersIsEmptyOnlyIfItNeverHadAStore() {
+  void aNodeWithoutHandlersIsNeverTakenForEmpty() {
     PeerId to = new TestNode(2, any -> page(1)).connect();
-    assertThat(((CatalogPage) send(to, 0, LIST, TOPIC)).entries()).isEmpty();
+    assertThat(kind(send(to, 0, LIST))).isEqualTo(FailureKind.TEMPORARY);
     assertThat(kind(send(to, 77, LIST))).isEqualTo(FailureKind.TEMPORARY);
   }
 
   @Test
   @Tag("slow")
-  void aReleasedNodeIsListedAndPulledAndItsTableIsMerged() {
-    List<Batch> table = batches(3_000, 100).stream().map(AgedBatch::batch).toList();
-    PeerId to =
-        new TestNode(2, SyncTransportTest::fortyBatches).asReleased(table).connect();
-    CatalogPage listed = (CatalogPage) send(to, 0, LIST, TOPIC);
-    assertThat(listed.kind()).isEqualTo(StoreKind.RELEASED);
-    assertThat(listed.entries()).isEqualTo(page(1, ALL).entries());
-    assertThat(heard.stream()
-            .flatMap(one ->
-                one instanceof MergeSnapshot part ? part.batches().stream() : Stream.empty()))
-        .isEqualTo(table);
-    for (int i = 0; i <= LegacySamples.STREAMS_PER_PEER; i++) { // each stream frees its slot
-      assertThat(send(to, listed.store(), pull(1, 40, SyncMessage.PULL_BYTES)))
-          .isEqualTo(reply(batches(40, 20_000)));
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void aReadErrorIsReportedInBothProtocols() {
+  void aReadErrorIsReportedWithoutItsPath() {
     SyncFailure broken = new SyncFailure(FailureKind.READ_ERROR, "/secret/path");
     SyncFailure told = new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk");
     assertThat(send(new TestNode(2, any -> broken).withHistory().connect(), 0, LIST))
         .isEqualTo(told);
-    assertThat(send(new TestNode(3, any -> broken).asReleased(List.of()).connect(), 0, LIST))
-        .isEqualTo(told);
-  }
-
-  @Test
-  @Tag("slow")
-  void aBusyNodeIsRetriedAndAStreamThatEndsEarlyProvesNothing() {
-    AtomicInteger streams = new AtomicInteger();
-    PeerId to = new TestNode(2, any -> page(1))
-        .takingStreams(stream -> {
-          var unused =
-              streams.incrementAndGet() == 1 ? stream.reset(LegacySamples.BUSY) : stream.end();
-        })
-        .connect();
-    assertThat(kind(send(to, 0, pull(1, 2, 1_000)))).isEqualTo(FailureKind.TEMPORARY);
-    assertThat(streams).hasValue(2);
   }
 
   /** These nodes have no reach verticle, so a search of the network would fail. */
@@ -267,8 +190,7 @@ class SyncTransportTest {
   @Tag("slow")
   void twoNodesNeedNoSearchOfTheNetwork() {
     new TestNode(2, any -> page(1)).withHistory().connect();
-    assertThat(ask(new FindReplicas(List.of(TOPIC))))
-        .isEqualTo(new SearchResult(List.of(), true, false));
+    assertThat(ask(new FindReplicas(true))).isEqualTo(new SearchResult(List.of(), true, false));
   }
 
   @Test
@@ -292,12 +214,9 @@ class SyncTransportTest {
         asker.bus,
         asker.network,
         new PeerRightsClient(asker.bus, asker.network),
-        new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),
         new ReplyWatchdog(vertx, asker.bus, () -> 0),
-        now::get,
-        () -> {});
-    SendRequest request =
-        new SendRequest(new ReplicaAddress(slow.connect(), ""), 0, LIST, List.of(), List.of());
+        now::get);
+    SendRequest request = new SendRequest(new ReplicaAddress(slow.connect(), ""), 0, LIST);
 
     Promise<SyncReply> reply = Promise.promise();
     vertx.runOnContext(turn -> client.send(request).onComplete(reply));

@@ -55,7 +55,6 @@ class ReplicaDiscoveryTest {
     private final Set<PeerId> found = new HashSet<>();
     private final Set<String> revisions = new HashSet<>();
     private final boolean isReplica;
-    private boolean isReleased;
     private boolean losesAnnouncements;
     private long wakeAt = Long.MAX_VALUE;
 
@@ -83,10 +82,10 @@ class ReplicaDiscoveryTest {
 
     private void asked(ProviderQuery wanted) {
       discovery.overheard(wanted.service());
-      Service own = wanted.service().isStream() ? null : discovery.service();
+      Service own = discovery.service();
       Service service = own == null ? wanted.service() : own;
       long before = offers.offerCount(service);
-      if (wanted.service().isStream() ? isReleased : isReplica) {
+      if (isReplica) {
         after(1 + DiscoveryReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
           if (offers.shouldReply(
               new ProviderQuery(service, wanted.odds()), before, now * 1_000_000)) {
@@ -133,17 +132,21 @@ class ReplicaDiscoveryTest {
       wakeAt = millis;
     }
 
-    SyncMessage find(String... topics) {
+    SyncMessage find() {
+      return find(false);
+    }
+
+    SyncMessage find(boolean isBeforeGap) {
       List<SyncMessage> result = new ArrayList<>();
-      discovery.find(List.of(topics), result::add);
+      discovery.find(isBeforeGap, result::add);
       for (int step = 0; result.isEmpty() && step < 60_000; step++) {
         run(10);
       }
       return result.get(0);
     }
 
-    List<PeerId> replicas(String... topics) {
-      return ((SearchResult) find(topics)).replicas();
+    List<PeerId> replicas() {
+      return ((SearchResult) find()).replicas();
     }
   }
 
@@ -274,7 +277,7 @@ class ReplicaDiscoveryTest {
   void aLateOfferCountsBeforeAGap() {
     Member slow = new Member(false);
     after(2_500, () -> slow.announce(FindProviders.REPLICA));
-    assertThat(new Member(false).replicas("orders")).containsExactly(slow.id);
+    assertThat(((SearchResult) new Member(false).find(true)).replicas()).containsExactly(slow.id);
   }
 
   @Test
@@ -285,7 +288,7 @@ class ReplicaDiscoveryTest {
     node.discovery.useTopic("orders", true);
     run(60 * MINUTE);
     assertThat(probes).isZero();
-    node.find("orders");
+    node.find(true);
     run(60 * MINUTE);
     assertThat(probes).isOne();
     assertThat(published).isZero();
@@ -306,15 +309,12 @@ class ReplicaDiscoveryTest {
   }
 
   @Test
-  void allTopicsAreAwaitedOnlyIfThereIsAReleasedNode() {
-    String[] topics = IntStream.range(0, 50).mapToObj(i -> "t" + i).toArray(String[]::new);
+  void searchesInARowStayWithinThePeersRateLimit() {
     Member reader = new Member(false);
-    reader.find(topics);
-    assertThat(questionTimes).hasSize(3);
-    Member released = new Member(false);
-    released.isReleased = true;
-    assertThat(reader.replicas(topics)).containsExactly(released.id);
-    assertThat(questionTimes).hasSize(3 + 1 + 50);
+    for (int i = 0; i < 50; i++) {
+      reader.find();
+    }
+    assertThat(questionTimes).hasSize(50);
 
     Budget atThePeer = new Budget(1, 5); // it allows a burst of 8
     for (long time : questionTimes) {
@@ -342,7 +342,7 @@ class ReplicaDiscoveryTest {
     for (int i = 0; i < nodes; i++) {
       Member member = new Member(i < replicas);
       IntStream.range(0, 10).forEach(topic -> member.discovery.useTopic("t" + topic, true));
-      member.discovery.find(List.of(), results::add);
+      member.discovery.find(false, results::add);
       run(200);
     }
     run(MINUTE);

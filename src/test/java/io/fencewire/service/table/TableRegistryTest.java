@@ -47,7 +47,7 @@ class TableRegistryTest {
         TableStores.on(new ForgetfulDisk(), NetworkBatchFilter.any()),
         new FailureLog("test", () -> 0),
         new JournalOptions(null, 64 << 20, Duration.ofSeconds(keepSeconds), 1, 1, true),
-        (topic, isOpen) -> {});
+        hasTables -> {});
     desk.open(
         "prices",
         "",

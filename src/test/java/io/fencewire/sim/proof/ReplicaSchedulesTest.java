@@ -21,10 +21,4 @@ class ReplicaSchedulesTest {
       assertRepeatable(Schedules.named("replica"), seed, "converged");
     }
   }
-
-  @Test
-  @Tag("slow")
-  void noScheduleWithAReleasedReplicaBreaksARule() {
-    assertNoViolation(Schedules.named("released"), 20);
-  }
 }

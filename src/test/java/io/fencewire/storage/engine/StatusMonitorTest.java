@@ -2,7 +2,6 @@ package io.fencewire.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
@@ -17,8 +16,6 @@ import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.TopicFilter;
-import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.RetentionClass;
@@ -28,7 +25,6 @@ import io.fencewire.storage.replica.ReplicationPort;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -37,12 +33,10 @@ import org.junit.jupiter.api.Test;
 /** A new node with a folder. A replica lists logs, and gossip brings them before any pull does. */
 class StatusMonitorTest {
   private static final PeerId HUB = peer(2);
-  private static final PeerId DEVICE = peer(3);
 
   private final ArrayDeque<Consumer<SyncReply>> catalogRequests = new ArrayDeque<>();
   private final ReplicationEngine engine = new ReplicationEngine(
       peer(1), 1, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), new ContentIndex(), 0);
-  private final List<String> namedTopics = new ArrayList<>();
   private int floorLookups;
 
   @Test
@@ -63,22 +57,6 @@ class StatusMonitorTest {
     assertThat(engine.cursors().status().missingBatches()).isEqualTo(1);
     receive(0, 2);
     assertThat(engine.cursors().status().missingBatches()).isZero();
-  }
-
-  @Test
-  void aConnectingDeviceCostsNoVisitOfAPatternsTopics() {
-    list(10, 1);
-    engine
-        .cursors()
-        .subscribe(Subscribe.late(
-            1, 1, "", TopicSelector.ofPattern("t*").name(), List.of(new LogRange(id(0), 1, 1))));
-    engine.connected(new ReplicaAddress(DEVICE, ""), true);
-    engine.run();
-    assertThat(namedTopics).isEmpty();
-
-    engine.connected(new ReplicaAddress(peer(4), ""), true); // it may be of the second release
-    engine.run();
-    assertThat(namedTopics).hasSize(10);
   }
 
   private void list(int logs, int batches) {
@@ -114,10 +92,6 @@ class StatusMonitorTest {
       String name = method.getName();
       if (name.equals("send") && ((SendRequest) arguments[0]).request() instanceof CatalogRequest) {
         catalogRequests.add((Consumer<SyncReply>) arguments[1]);
-        namedTopics.addAll(((SendRequest) arguments[0]).topics());
-      }
-      if (name.equals("filterOf") && arguments[0].equals(DEVICE)) {
-        return TopicFilter.NONE;
       }
       if (name.equals("links")) {
         return fake(LinkView.class);

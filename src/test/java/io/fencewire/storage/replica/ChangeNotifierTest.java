@@ -82,13 +82,6 @@ class ChangeNotifierTest {
   }
 
   @Test
-  void aReleasedPeerGetsNoNotice() {
-    connect(PEER, StoreKind.RELEASED);
-    connect(SIBLING, StoreKind.FOLDER);
-    assertThat(answerForAnHour(TIMEOUT)).isZero();
-  }
-
-  @Test
   void aHubInReserveGetsNoNoticeWhileBatchesQueueForTheOther() {
     ReplicaAddress inUse = new ReplicaAddress(Fakes.peer(3), "");
     links.own = TopicFilter.NONE;

@@ -24,7 +24,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.replica.CompletenessPolicy.Hole;
@@ -82,21 +81,15 @@ class CompletenessPolicyTest {
 
   @Test
   void aSilentPeerInSyncCountsWithItsLastListingButNotForAGap() {
-    listAndAskAgain(StoreKind.FOLDER);
+    listAndAskAgain();
     assertWaits(CATALOG, 500, now -> forCatalog(Purpose.START, replica, true, now));
     assertHasNoTimeout(CATALOG, forCatalog(Purpose.HOLE, replica, true, HOUR));
   }
 
   @Test
-  void aReplicaWithoutNoticesIsNeverTakenToBeInSync() {
-    listAndAskAgain(StoreKind.RELEASED);
-    assertHasNoTimeout(CATALOG, forCatalog(Purpose.START, replica, true, HOUR));
-  }
-
-  @Test
   void aNewOrChangedReplicaIsAwaitedUntilItsRequestsHaveFailed() {
     assertHasNoTimeout(CATALOG, forCatalog(Purpose.START, replica, true, HOUR));
-    listAndAskAgain(StoreKind.FOLDER);
+    listAndAskAgain();
     replica.catalog().noticed();
     assertHasNoTimeout(CATALOG, forCatalog(Purpose.START, replica, true, HOUR));
     assertWaits(CATALOG, 5_000, now -> forCatalog(Purpose.RUN_ORDER, replica, true, now));
@@ -113,7 +106,7 @@ class CompletenessPolicyTest {
   void anAuthorThatOffersANewRevisionIsAwaited() {
     replica.disconnected();
     replica.met();
-    listAndAskAgain(StoreKind.FOLDER);
+    listAndAskAgain();
     assertThat(forCatalog(Purpose.START, replica, true, HOUR)).isEqualTo(READY);
 
     replica.offered("2");
@@ -260,9 +253,8 @@ class CompletenessPolicyTest {
     return state;
   }
 
-  private void listAndAskAgain(StoreKind kind) {
+  private void listAndAskAgain() {
     replica.catalog().readBegan();
-    replica.source().answered(kind);
     replica.listingEnded(1, 1, true);
     replica.catalog().readBegan();
   }

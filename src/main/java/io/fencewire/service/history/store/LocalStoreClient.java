@@ -3,7 +3,6 @@ package io.fencewire.service.history.store;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
-import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
@@ -27,7 +26,7 @@ public final class LocalStoreClient {
   }
 
   /** Never fails: an error is a {@link SyncMessage.SyncFailure}. */
-  public Future<SyncReply> ask(SyncMessage question) {
+  private Future<SyncReply> ask(SyncMessage question) {
     return bus.askHere(bus.addresses().role(Role.GOSSIP), question, TIMEOUT_MILLIS, SyncReply.class)
         .otherwise(SyncException::toFailure);
   }
@@ -42,8 +41,10 @@ public final class LocalStoreClient {
     });
   }
 
-  public Future<CatalogPage> list(String topic) {
-    return ask(new ListTopic(topic)).map(reply -> SyncException.expect(CatalogPage.class, reply));
+  /** The id of the store. */
+  public Future<Long> id() {
+    return ask(new SyncMessage.AskStoreId())
+        .map(reply -> SyncException.expect(CatalogPage.class, reply).store());
   }
 
   /** Bytes of batches served to other nodes. */

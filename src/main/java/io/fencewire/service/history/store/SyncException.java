@@ -9,8 +9,6 @@ import java.util.Objects;
 
 /** Carries a {@link SyncFailure} through futures. */
 public final class SyncException extends RuntimeException {
-  /** The reset code of a stream whose sender could not read its disk. */
-  public static final int READ_ERROR_CODE = 2;
 
   private static final long serialVersionUID = 1;
 
@@ -19,10 +17,6 @@ public final class SyncException extends RuntimeException {
   public SyncException(FailureKind kind, String cause) {
     super(cause, null, false, false);
     this.kind = kind;
-  }
-
-  public static SyncException temporary(String cause) {
-    return new SyncException(FailureKind.TEMPORARY, cause);
   }
 
   /** The reply as this type; throws if it is a failure. */
@@ -46,8 +40,6 @@ public final class SyncException extends RuntimeException {
       kind = FailureKind.UNREACHABLE;
     } else if (is(problem, Failure.UNSUPPORTED)) {
       kind = FailureKind.UNSUPPORTED;
-    } else if (problem instanceof PeerException reset && reset.code() == READ_ERROR_CODE) {
-      return new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk");
     }
     return new SyncFailure(
         kind,
