@@ -43,6 +43,10 @@ class ForeignApplicationTest {
           assertThat(beta.latest().peer()).as("whom beta sees").isNotEqualTo(peer);
         }
       }
+      alpha.terminate();
+      assertThat(alpha.said())
+          .as("the JDK's warnings")
+          .noneMatch(line -> line.startsWith("WARNING:"));
     }
   }
 

@@ -4,6 +4,7 @@ import io.vertx.core.VertxBuilder;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
+import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the event bus defaults and the cluster manager of a clustered Vert.x. */
@@ -35,8 +36,24 @@ public final class ClusterSetup {
    * it.
    */
   public static VertxBuilder with(VertxBuilder builder) {
-    return ClusterCheck.hasHazelcast()
-        ? builder.withClusterManager(ReachableClusterMembers.manager(ConfigUtil.loadConfig()))
-        : builder;
+    if (!ClusterCheck.hasHazelcast()) {
+      return builder;
+    }
+    suppressUnsafeWarning();
+    return builder.withClusterManager(ReachableClusterMembers.manager(ConfigUtil.loadConfig()));
+  }
+
+  /**
+   * Hazelcast uses {@code sun.misc.Unsafe}, of which the JDK warns once, and an operator can do nothing about that. A jar can't
+   * set the JVM's option against the warning, so this marks it as given.
+   */
+  private static void suppressUnsafeWarning() {
+    try {
+      Field warned = Class.forName("sun.misc.Unsafe").getDeclaredField("memoryAccessWarned");
+      warned.setAccessible(true);
+      warned.setBoolean(null, true);
+    } catch (ReflectiveOperationException otherJdk) {
+      // then the warning is printed, and the node works all the same
+    }
   }
 }
