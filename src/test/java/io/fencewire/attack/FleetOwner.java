@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FleetOwner {
   static final int SERIAL_MAX = 100_000;
-  private static final int EXTENSIONS = 7;
   private static final int NAMED = 2;
   private static final int GRANT_SIZE = 96;
   private static final String DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -86,8 +85,7 @@ final class FleetOwner {
             .put(grant, 0, GRANT_SIZE)
             .put(owner.sign(node, "accept", grant))
             .put((byte) (grant.length > GRANT_SIZE ? NAMED : 0))
-            .put(grant, GRANT_SIZE, grant.length - GRANT_SIZE)),
-        EXTENSIONS);
+            .put(grant, GRANT_SIZE, grant.length - GRANT_SIZE)));
   }
 
   static byte[] naming(int serial, int generation, String name) {

@@ -35,6 +35,9 @@ final class Key {
   private static final byte[] NAME =
       HexFormat.of().parseHex("300c310a300806035504030c0178"); // CN=x
 
+  /** A node refuses a version that is too old before it reads anything else, so no attack would reach it. */
+  private static final byte EXTENSION_VERSION = 8;
+
   private static final String FOR_EVER = "99991231235959Z";
 
   /** For those who never say who they are. */
@@ -46,7 +49,6 @@ final class Key {
   private @Nullable SSLContext tls;
   private byte[] network = Stranger.NETWORK;
   private byte @Nullable [] credentials;
-  private int extensions = 2;
 
   private Key(KeyPair pair, @Nullable String until) {
     byte[] encoded = pair.getPublic().getEncoded();
@@ -71,21 +73,15 @@ final class Key {
 
   /** The same key, which shows these credentials in that private network. */
   Key in(byte[] privateNetwork, byte[] shown) {
-    return in(privateNetwork, shown, 4);
-  }
-
-  /** The same with this extension version. */
-  Key in(byte[] privateNetwork, byte[] shown, int version) {
     Key member = new Key(pair, until);
     member.network = privateNetwork;
     member.credentials = shown;
-    member.extensions = version;
     return member;
   }
 
   /** The genesis field of its handshakes. */
   byte[] genesis() {
-    ByteBuffer field = ByteBuffer.allocate(280).put(network).put((byte) extensions);
+    ByteBuffer field = ByteBuffer.allocate(280).put(network).put(EXTENSION_VERSION);
     return credentials == null ? field.array() : field.put(36, credentials).array();
   }
 
