@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The device list of two hubs with presets. */
+@Tag("slow")
 class DeviceListTest {
   @AutoClose
   private final PresetScenario net = new PresetScenario(true);
@@ -181,7 +183,7 @@ class DeviceListTest {
     PresetHost gateway = net.add(PresetHost.Kind.GATEWAY, lan);
     PresetHost device = net.add(PresetHost.Kind.DEVICE, lan);
     net.start();
-    net.run(900);
+    net.run(400);
     for (PresetHost hub : net.hubs) {
       DeviceStatus row = row(hub, device);
       assertThat(row.state()).isEqualTo(DeviceState.BEHIND_GATEWAY);
@@ -310,12 +312,11 @@ class DeviceListTest {
     device.stop(() -> {});
     net.run(30);
     first.kill(false);
-    net.run(1_000);
+    net.run(100);
     first.skewClock(-86_400_000L);
     first.start();
     net.run(30);
-    assertThat(row(first, device).sinceLastSeen().orElseThrow().toSeconds())
-        .isBetween(1_050L, 1_070L);
+    assertThat(row(first, device).sinceLastSeen().orElseThrow().toSeconds()).isBetween(150L, 170L);
   }
 
   @Test
@@ -325,7 +326,7 @@ class DeviceListTest {
     net.send(device, PresetTopic.ORDERS);
     net.run(5);
     device.kill(true);
-    net.run(600);
+    net.run(100);
     for (PresetHost hub : net.hubs) {
       hub.kill(false);
       try (StorageDirectory directory = hub.disk.folder.mount()) {
@@ -337,7 +338,7 @@ class DeviceListTest {
     assertThat(row(first, device).identity()).contains(device.id());
     assertThat(row(first, device).state()).isEqualTo(DeviceState.UNKNOWN);
     assertThat(row(first, device).sinceLastMessage().orElseThrow().toSeconds())
-        .isBetween(630L, 640L);
+        .isBetween(130L, 140L);
     expect(120, first, device, DeviceState.SILENT);
   }
 

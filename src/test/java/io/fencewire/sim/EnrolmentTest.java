@@ -29,11 +29,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices that enrol from one image, with the office's enroller, between nodes with presets. */
+@Tag("slow")
 class EnrolmentTest {
   private static final String NAME = PresetOwner.PREFIX + "till";
 
@@ -190,14 +192,15 @@ class EnrolmentTest {
       racers.get(1).start();
       net.run(step % 3 * 20L);
       racers.get(0).start();
-      net.run(90);
+      List<Future<MemberStatus>> ends = racers.stream().map(this::enrolled).toList();
+      net.expectWithin(90, "one connects", () -> racers.stream().anyMatch(one -> one.hasConnected));
       assertThat(racers)
           .as("step %d", step)
           .filteredOn(racer -> racer.grant() != null)
           .singleElement()
           .matches(racer -> racer.hasConnected);
-      SimApplicant loser = racers.get(racers.get(0).grant() == null ? 0 : 1);
-      assertThat(enrolled(loser).cause()).hasMessageContaining("another key has used this code");
+      assertThat(ends.get(racers.get(0).grant() == null ? 0 : 1).cause())
+          .hasMessageContaining("another key has used this code");
       racers.forEach(SimApplicant::kill);
     }
   }

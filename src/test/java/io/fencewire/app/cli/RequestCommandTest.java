@@ -139,10 +139,12 @@ class RequestCommandTest {
 
   @Test
   void aRequestWithoutAReplyIsUnconfirmed() {
-    await(beta.handle("chess", asked -> Promise.<Buffer>promise().future()));
+    Promise<Buffer> reply = Promise.promise();
+    await(beta.handle("chess", asked -> reply.future()));
 
     assertThat(request("chess", "e4", "--timeout", "500ms").err())
         .startsWith("fencewire request is unconfirmed: TIMEOUT");
+    reply.complete(Buffer.buffer()); // else the node's stop waits for it
   }
 
   @Test
