@@ -6,13 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.fencewire.Fencewire;
-import io.fencewire.FencewireOptions;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.Preset;
-import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.FileFetchOptions;
 import io.fencewire.api.FileReference;
 import io.fencewire.api.FileStatus;
@@ -22,40 +19,27 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.api.Topics;
-import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.app.check.FileFinding;
 import io.fencewire.app.check.TreeCheck;
 import io.fencewire.bus.PolicyRegistry;
-import io.fencewire.house.Platform;
-import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Invitation;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,34 +49,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * nodes finish what they had begun. The README of the files says what each one holds.
  */
 @Tag("slow")
-class FifthFolderTest {
-  private static final Path SOURCE = FilesTest.FOLDER.resolve("fifth");
+class FifthFolderTest extends FolderFixture {
   private static final MessageId STOLEN_ORDER = MessageId.parse(
       "c395d6a8a5a9a95040b2c26fb5dc3fb2890da4baeaf4ad6b646c6c67940270a0.b28000000d89f29a.1");
   private static final String URL = "wss://127.0.0.1:3/peers";
   private static final int PIECE_BYTES = 120 * 1024;
-  private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
-  @TempDir
-  private Path folder;
-
-  private final Vertx vertx = Vertx.vertx();
-  private final HttpClient http = vertx.createHttpClient();
-  private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
-
-  @BeforeEach
-  void copy() throws IOException {
-    try (Stream<Path> files = Files.walk(SOURCE)) {
-      for (Path file : files.skip(1).toList()) {
-        Path copy = Files.copy(file, folder.resolve(SOURCE.relativize(file)));
-        Platform.setMode(copy, "rwx------");
-      }
-    }
-  }
-
-  @AfterEach
-  void close() {
-    await(vertx.close());
+  FifthFolderTest() {
+    super("fifth", "hub1/admin.token");
   }
 
   @Test
@@ -121,7 +85,7 @@ class FifthFolderTest {
       until(() -> has(hub, "tuesday.log") && lag(hub, "billing") == 5, "the outbox has arrived");
     }
     until(() -> lag(first, "shipping") == 1, "the parcel is at the hub of its group");
-    await(anna.network().flush(new PublishOptions().setMinCopies(2).setTimeout(TIMEOUT)));
+    await(anna.network().flush(withTimeout().setMinCopies(2)));
     await(anna.close());
     for (Node hub : List.of(first, second)) {
       assertThat(replay(hub, "orders/anna")).isEqualTo(orders(1, 8));
@@ -145,7 +109,7 @@ class FifthFolderTest {
   @Test
   void aHubRemembersTheGroupThatOnlyTheOtherHas() {
     Node anna = startAnna(startHub("hub2"));
-    await(anna.network().topic("orders/anna").flush(new PublishOptions().setTimeout(TIMEOUT)));
+    await(anna.network().topic("orders/anna").flush(withTimeout()));
     await(anna.network().publish("parcels", Buffer.buffer("parcel 2")));
 
     PublishOptions briefly = new PublishOptions().setTimeout(Duration.ofSeconds(5));
@@ -193,7 +157,7 @@ class FifthFolderTest {
   @CsvSource({"hub1, 5", "hub2, 6"})
   void eitherHubContinuesTheGroupAlone(String name, int lastOrder) throws Exception {
     Node hub = startHub(name);
-    joinGroup(startBen(hub));
+    BlockingQueue<String> handled = joinGroup(startBen(hub));
 
     assertThat(next(handled, lastOrder - 3)).isEqualTo(orders(4, lastOrder));
     assertThat(await(orders(hub).reader("billing").deadLetters()))
@@ -217,7 +181,7 @@ class FifthFolderTest {
   void aRevokedOrderAndFileReturnWithTheirAuthor() throws Exception {
     Node hub = startHub("hub1");
     startHub("hub2", hub);
-    joinGroup(startBen(hub));
+    BlockingQueue<String> handled = joinGroup(startBen(hub));
     assertThat(next(handled, 3)).isEqualTo(orders(4, 6));
     assertThat(file(hub, "stolen.log").state()).isEqualTo(State.REVOKED);
 
@@ -247,8 +211,7 @@ class FifthFolderTest {
   void aDeviceReportsTheFileThatItHasLost() {
     Node camera = startCamera(startWithoutGroups("hub1"));
 
-    assertThatThrownBy(() ->
-            await(camera.network().files("clips").flush(new PublishOptions().setTimeout(TIMEOUT))))
+    assertThatThrownBy(() -> await(camera.network().files("clips").flush(withTimeout())))
         .isInstanceOfSatisfying(
             NotReplicatedException.class,
             failure -> assertThat(failure.abandoned()).isEqualTo(1));
@@ -276,7 +239,7 @@ class FifthFolderTest {
 
     for (String directory : List.of("anna/messages", "anna/fencewire.key.network")) {
       String version = directory + "/directory.version";
-      assertThat(folder.resolve(version)).hasSameBinaryContentAs(SOURCE.resolve(version));
+      assertThat(folder.resolve(version)).hasSameBinaryContentAs(source.resolve(version));
     }
   }
 
@@ -370,36 +333,8 @@ class FifthFolderTest {
         hub);
   }
 
-  /** An empty node that joins by the invitation. */
-  private Node startBen(Node hub) throws IOException {
-    String invitation = Files.readString(folder.resolve("invitation.txt"));
-    return start(options("ben", Preset.DEVICE).setInvitation(invitation), hub);
-  }
-
-  private FencewireOptions options(String name, Preset preset) {
-    return new FencewireOptions()
-        .setName(name)
-        .setPreset(preset)
-        .setDataDirectory(path(name))
-        .setListen("127.0.0.1", 0)
-        .set("gossip.linger", "0s");
-  }
-
-  /** Nothing listens at the stored addresses, so a node is given those of its peers. */
-  private Node start(FencewireOptions options, Node... peers) {
-    options.setBootstrap(Stream.of(peers).map(Node::address).toArray(String[]::new));
-    return await(Fencewire.start(vertx, options));
-  }
-
-  private NetworkOwner owner(OwnerOptions options) {
-    return await(NetworkOwner.open(vertx, path("owner"))).with(options);
-  }
-
-  private void joinGroup(Node node) {
-    await(orders(node).consume("billing", new ConsumerOptions().setHubRole("hub"), order -> {
-      handled.add(order.body().toString());
-      return Future.succeededFuture();
-    }));
+  private static BlockingQueue<String> joinGroup(Node node) {
+    return join(node, "billing", "orders/*");
   }
 
   private static Topics<Buffer> orders(Node node) {
@@ -418,109 +353,5 @@ class FifthFolderTest {
         .findAny()
         .orElseThrow()
         .lag();
-  }
-
-  private static boolean has(Node node, String name) {
-    return await(node.network().files()).stream()
-        .anyMatch(file -> file.reference().name().equals(name) && file.state() == State.STORED);
-  }
-
-  private static FileStatus file(Node node, String name) {
-    return await(node.network().files()).stream()
-        .filter(file -> file.reference().name().equals(name))
-        .findAny()
-        .orElseThrow();
-  }
-
-  private String fetch(Node node, String name) throws IOException {
-    return fetch(node, name, new FileFetchOptions());
-  }
-
-  private String fetch(Node node, String name, FileFetchOptions options) throws IOException {
-    FileStatus file = file(node, name);
-    Path target = folder.resolve(node.name() + "-" + name);
-    await(node.network()
-        .files(file.topic())
-        .fetch(file.reference(), target, options)
-        .future());
-    return Files.readString(target);
-  }
-
-  /** Each file has numbered lines of 1 KiB that begin with its name. */
-  private static String content(String name, int size) {
-    return IntStream.rangeClosed(0, size / 1024)
-        .mapToObj(line -> String.format("%-1023s", name + " " + line) + "\n")
-        .collect(Collectors.joining())
-        .substring(0, size);
-  }
-
-  /** What a rule waits for: each reason, with its topic and its number of messages. */
-  private List<String> waits(int port, String rule) {
-    return get(port, "rules", adminToken()).getJsonArray("rules").stream()
-        .map(JsonObject.class::cast)
-        .filter(one -> one.getString("rule").equals(rule))
-        .flatMap(one -> one.getJsonArray("waits").stream().map(JsonObject.class::cast))
-        .map(wait -> wait.getString("reason") + " " + wait.getString("topic") + " "
-            + wait.getLong("messages"))
-        .toList();
-  }
-
-  private int openAdmin(Node node) {
-    AdminVerticle admin = new AdminVerticle(
-        AdminOptions.at(0).withTokenFile(path("hub1/admin.token")),
-        List.of(node.name()),
-        new JsonObject());
-    await(vertx.deployVerticle(admin));
-    return admin.port();
-  }
-
-  private String adminToken() {
-    return await(vertx.fileSystem().readFile(path("hub1/admin.token")))
-        .toString()
-        .strip();
-  }
-
-  private JsonObject get(int port, String route, String token) {
-    return new JsonObject(getText(port, "/api/v1/" + route, token));
-  }
-
-  private String getText(int port, String path, String token) {
-    return await(http.request(HttpMethod.GET, port, "127.0.0.1", path)
-            .compose(request -> request
-                .putHeader("Authorization", "Bearer " + token)
-                .send()
-                .compose(response -> response.body())))
-        .toString();
-  }
-
-  private void until(BooleanSupplier condition, String what) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as(what).isNegative();
-      await(vertx.timer(20));
-    }
-  }
-
-  private static <T> List<T> next(BlockingQueue<T> queue, int count) throws InterruptedException {
-    List<T> all = new ArrayList<>();
-    while (all.size() < count) {
-      all.add(Objects.requireNonNull(
-          queue.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "nothing came after " + all));
-    }
-    return all;
-  }
-
-  private void deleteMessages(String node, String names) throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve(node).resolve("messages"))) {
-      for (Path file : files.toList()) {
-        if (file.getFileName().toString().matches(names)) {
-          Files.delete(file);
-        }
-      }
-    }
-  }
-
-  private String path(String name) {
-    return folder.resolve(name).toString();
   }
 }

@@ -107,6 +107,18 @@ class StatusCommandTest {
   }
 
   @Test
+  void theAddressThatTheSixthReleaseHasLeftSaysThatItsNodeHasStopped() throws IOException {
+    Path sample = Path.of("src/test/resources/released/files/sixth/hub", AdminAddressFile.NAME);
+    Path hub = Files.createDirectory(folder.resolve("hub"));
+    Files.copy(sample, hub.resolve(AdminAddressFile.NAME));
+
+    assertThat(AdminAddressFile.read(hub)).isNull();
+    assertThat(status("hub").out()).startsWith("the node is not running, or has no admin port: ");
+    AdminAddressFile.announce(hub, "http://127.0.0.1:4/").close();
+    assertThat(hub.resolve(AdminAddressFile.NAME)).hasSameBinaryContentAs(sample);
+  }
+
+  @Test
   void aCopyOfADirectorySendsNothingToThePortThatItNames() throws IOException {
     AtomicInteger requests = new AtomicInteger();
     int port = await(vertx
