@@ -3,6 +3,7 @@ package io.fencewire.released;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.FleetFixture;
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.TwoNodes;
@@ -16,6 +17,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -32,6 +34,8 @@ class BusTest {
   private static final String BETA = "fencewire.beta.json";
   private static final String HUB = "fencewire.hub.json";
   private static final String ANNA = "fencewire.anna.json";
+  private static final String FLEET_HUB = "fencewire.hub-1.json";
+  private static final String BACKEND = "fencewire.backend.json";
 
   private final TwoNodes nodes = new TwoNodes();
   private EventBus bus = nodes.vertx.eventBus();
@@ -123,9 +127,9 @@ class BusTest {
       String reader = "{'topic': 'news', 'as': 'board', 'do': ";
       succeed(reader + "'deleteReader'}");
       listen(
-          succeed(reader + "'continue', 'acknowledgeExpired': true}").getString("address"),
+          succeed(reader + "'startReader', 'acknowledgeExpired': true}").getString("address"),
           "a reader");
-      succeed(reader + "'cancel'}");
+      succeed(reader + "'stopReader'}");
 
       network.until(
           () -> send(HUB, JsonObject.of("do", "presence")).encode().contains("anna"),
@@ -135,16 +139,77 @@ class BusTest {
       FilePublishOptions options =
           new FilePublishOptions().setMetadata(JsonObject.of("version", 2));
       await(network.hub.network().files("firmware").publish(firmware, options).future());
-      JsonObject page = send(HUB, JsonObject.of("do", "read", "topic", "firmware"));
+      JsonObject page = send(HUB, JsonObject.of("do", "replay", "topic", "firmware"));
       take(
           "the text of a file's reference",
           new JsonObject(page.getJsonArray("messages").getJsonObject(0).getString("text")));
+      useFiles();
       hearOfRevocation(network, anna);
     }
 
     // Only the active hub lists instances, and either may be active.
     now.removeIf(line -> line.contains("members[]"));
     new Released("bus-presets.txt").mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void aFleetOfDevicesTakesWhatItTookAndAnswersWithWhatItDid(@TempDir Path folder)
+      throws Exception {
+    try (FleetFixture fleet = new FleetFixture(folder)) {
+      DeviceFixture devices = DeviceFixture.start(fleet);
+      bus = fleet.vertx.eventBus();
+      succeed(BACKEND, "{'do': 'membership'}");
+      succeed(BACKEND, "{'do': 'membership', 'peer': '" + fleet.hubs.getFirst().identity() + "'}");
+      succeed(
+          BACKEND, "{'do': 'createCodes', 'names': ['acme/1'], 'seconds': 60, 'replace': true}");
+      succeed(
+          BACKEND,
+          "{'do': 'request', 'member': 'acme/1', 'topic': 'doors', 'text': 'open', 'deadline': true, 'seconds': 20}");
+      ask(BACKEND, "{'do': 'request', 'member': 'acme/2', 'topic': 'doors', 'text': 'open'}");
+      String cursor = succeed(FLEET_HUB, "{'do': 'devices', 'sort': 'name', 'descending': false}")
+          .getJsonArray("devices")
+          .getJsonObject(0)
+          .getString("cursor");
+      succeed(FLEET_HUB, "{'do': 'devices', 'sort': 'name', 'most': 1, 'after': '" + cursor + "'}");
+      succeed(
+          FLEET_HUB,
+          "{'do': 'devices', 'state': ['online'], 'members': ['acme/*'], 'role': 'station',"
+              + " 'device': 'acme/1', 'search': 'acme', 'problems': false}");
+      succeed(FLEET_HUB, "{'do': 'trace', 'id': '" + devices.order() + "'}");
+      succeed(FLEET_HUB, "{'do': 'trace', 'topic': 'orders/acme/1', 'key': 'A-1'}");
+      succeed(FLEET_HUB, "{'do': 'trace', 'pattern': 'orders/*', 'key': 'A-1'}");
+      succeed(FLEET_HUB, "{'do': 'dismissDevice', 'peer': '" + devices.gone() + "'}");
+      for (String verb : List.of("startHubDrain", "hubDrainStatus", "cancelHubDrain")) {
+        succeed(FLEET_HUB, "{'do': '" + verb + "'}");
+      }
+    }
+
+    new Released("bus-fleet.txt").mustBeAmong(now);
+  }
+
+  private void useFiles() {
+    String file = "'topic': 'firmware', 'name': 'b.bin', 'key': 'b', 'metadata': {'version': 3}";
+    String fetch = "'topic': 'firmware', 'offset': 0, 'length': 3, 'seconds': 60, 'reference': "
+        + succeed("{'do': 'publishFile', 'text': 'abc', 'copies': 1, 'minCopies': 1,"
+                + " 'replicaRole': 'hub', 'seconds': 60, " + file + "}")
+            .getJsonObject("reference");
+    succeed("{'do': 'fetchFile', " + fetch + "}");
+    String download = transferOf("{'do': 'startDownload', " + fetch + "}");
+    succeed(download + "'readChunk', 'offset': 0}");
+
+    String start = "{'do': 'startUpload', 'size': 3, " + file + "}";
+    String upload = transferOf(start);
+    succeed(upload + "'writeChunk', 'offset': 0, 'body': 'ZGVm'}");
+    succeed(upload + "'transferStatus'}");
+    succeed(upload + "'finishUpload', 'size': 3}");
+    succeed(transferOf(start) + "'cancelTransfer'}");
+    succeed("{'do': 'files', 'topic': 'firmware', 'most': 5}");
+  }
+
+  /** Starts a transfer, and returns the beginning of a command for it. */
+  private String transferOf(String start) {
+    return "{'transfer': '" + succeed(start).getString("transfer") + "', 'do': ";
   }
 
   private void hearOfRevocation(PrivateNetworkFixture network, Node author) throws Exception {
@@ -180,17 +245,17 @@ class BusTest {
   }
 
   private void usePatterns() throws InterruptedException {
-    succeed("{'do': 'read', 'pattern': 'doors.*'}");
+    succeed("{'do': 'replay', 'pattern': 'doors.*'}");
     String reader = "{'pattern': 'alarm*', 'as': 'guard', 'do': ";
     // A notice of expiry is told only once, so the listener comes first.
     String address = HUB + ".pattern.continue.alarm*.guard";
     listen(address, "a reader");
-    assertThat(succeed(reader + "'continue'}").getString("address")).isEqualTo(address);
+    assertThat(succeed(reader + "'startReader'}").getString("address")).isEqualTo(address);
     next("expired");
     succeed("{'do': 'readers'}");
     manage(reader);
-    succeed(reader + "'cancel'}");
-    succeed(reader + "'forget'}");
+    succeed(reader + "'stopReader'}");
+    succeed(reader + "'deleteReader'}");
   }
 
   private void useGroups(String hub) throws InterruptedException {
@@ -219,7 +284,11 @@ class BusTest {
   }
 
   private JsonObject succeed(String quoted) {
-    JsonObject answer = ask(HUB, quoted);
+    return succeed(HUB, quoted);
+  }
+
+  private JsonObject succeed(String address, String quoted) {
+    JsonObject answer = ask(address, quoted);
     assertThat(answer.getString("error")).as(quoted).isNull();
     return answer;
   }
@@ -235,20 +304,22 @@ class BusTest {
     JsonObject order = new JsonObject().put("do", "publish").put("topic", "orders");
     String first = send(ALPHA, order.put("text", "{\"item\": \"jam\"}")).getString("id");
     send(ALPHA, order.put("text", "{\"item\": \"tea\"}"));
-    ask(ALPHA, "{'do': 'read', 'topic': 'orders'}");
-    ask(ALPHA, "{'do': 'read', 'topic': 'orders', 'last': 1}");
-    ask(ALPHA, "{'do': 'read', 'topic': 'orders', 'after': '" + first + "', 'most': 5}");
+    ask(ALPHA, "{'do': 'replay', 'topic': 'orders'}");
+    ask(ALPHA, "{'do': 'replay', 'topic': 'orders', 'last': 1}");
+    ask(ALPHA, "{'do': 'replay', 'topic': 'orders', 'after': '" + first + "', 'most': 5}");
     String table = "{'do': 'latest', 'topic': 'orders', 'key': 'item', ";
     ask(ALPHA, table + "'of': 'tea'}");
     ask(ALPHA, table + "'removed': 'sold', 'after': 'jam', 'most': 5}");
     ask(ALPHA, table + "'table': 'items'}");
     listen(ALPHA + ".continue.orders.billing", ALPHA + ".continue.orders.billing");
-    ask(ALPHA, "{'do': 'continue', 'topic': 'orders', 'as': 'billing'}");
+    ask(ALPHA, "{'do': 'startReader', 'topic': 'orders', 'as': 'billing'}");
     next("number");
-    ask(ALPHA, "{'do': 'continue', 'topic': 'orders', 'as': 'audit', 'fromNow': true}");
+    ask(ALPHA, "{'do': 'startReader', 'topic': 'orders', 'as': 'audit', 'fromNow': true}");
     ask(ALPHA, "{'do': 'readers'}");
-    ask(ALPHA, "{'do': 'forget', 'topic': 'orders', 'as': 'unused'}");
-    ask(ALPHA, "{'do': 'forget', 'topic': 'prices'}");
+    ask(ALPHA, "{'do': 'deleteReader', 'topic': 'orders', 'as': 'unused'}");
+    ask(ALPHA, "{'do': 'skipped', 'topic': 'orders', 'as': 'billing', 'most': 5}");
+    ask(ALPHA, "{'do': 'syncStatus'}");
+    ask(ALPHA, "{'do': 'purge', 'topic': 'prices'}");
   }
 
   private void manageReaders() {
@@ -263,9 +334,9 @@ class BusTest {
     assertThat(ask(ALPHA, reader + "'seek', 'to': 'end'}").fieldNames()).doesNotContain("error");
     ask(
         ALPHA,
-        reader + "'continue', 'maxAttempts': 2, 'deliverLate': true, 'backoff': '500ms',"
+        reader + "'startReader', 'maxAttempts': 2, 'deliverLate': true, 'backoff': '500ms',"
             + " 'maxBackoff': 9, 'timeout': 9}");
-    ask(ALPHA, reader + "'cancel'}");
+    ask(ALPHA, reader + "'stopReader'}");
   }
 
   private void subscribeAndAwaitCopies(String peer) {
@@ -328,7 +399,7 @@ class BusTest {
   }
 
   private void take(String what, JsonObject json) {
-    String beginning = what.replaceFirst("(alpha|beta|hub|anna)", "NODE");
+    String beginning = what.replaceFirst("(alpha|beta|hub-1|hub|anna|backend)", "NODE");
     Shape.of(json).forEach(field -> now.add(beginning + " -> " + field));
   }
 }

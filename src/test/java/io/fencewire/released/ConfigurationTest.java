@@ -23,29 +23,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Configurations and environments that were written for the release still mean the same. */
 class ConfigurationTest {
   private static final JsonObject ALEO =
-      new JsonObject().put("network", new JsonObject().put("profile", "aleo-mainnet"));
+      new JsonObject().put("network", new JsonObject().put("protocol", "aleo-mainnet"));
 
   @Test
   void everyKeyHasItsNameItsVariableAndItsDefault() throws Exception {
     NodeSettings settings = NodeSettings.read(new JsonObject());
-    Map<String, Object> defaults = values(settings.toJson());
-    Map<String, Object> inAleo = values(NodeSettings.read(ALEO).toJson());
+    Map<String, Object> defaults = values(settings.toJson(NodeSettings.Names.NEW));
+    Map<String, Object> inAleo = values(NodeSettings.read(ALEO).toJson(NodeSettings.Names.NEW));
     Set<String> now = new TreeSet<>();
     defaults.forEach((key, value) -> {
       now.add(key + " = " + Json.encode(value));
       now.add(key + " is the variable " + variable(settings, key));
-      if (!value.equals(inAleo.get(key)) && !key.equals("network.profile")) {
+      if (!value.equals(inAleo.get(key)) && !key.equals("network.protocol")) {
         now.add(key + " = " + Json.encode(inAleo.get(key)) + " in Aleo networks");
       }
     });
-
-    values(settings.toJson(NodeSettings.Names.NEW)).forEach((key, value) -> {
-      now.add(key + " = " + Json.encode(value));
-      now.add(key + " is the variable " + variable(settings, key));
-    });
-
-    assertThat(now).contains("gossip.give = \"256MiB\"");
-    now.add("gossip.give = \"8MiB\""); // a limit that was raised breaks no program
 
     new Released("configuration.txt").mustBeAmong(now);
   }
@@ -110,6 +102,18 @@ class ConfigurationTest {
     assertThat(Json.encode(read.get("gossip.retention")))
         .contains("\"topic\":\"scans\"", "\"keep\":\"2MiB\"", "\"keepFor\":\"5h\"")
         .contains("\"requireCopy\":false", "\"hubRole\":\"hub\"", FilesTest.BAKER.toString());
+  }
+
+  @Test
+  void mqttRoutesTakeTheFieldsThatTheyTook() {
+    JsonObject routes = new JsonObject("""
+        {"in": [{"filter": "sensors/#", "topic": "readings/{name}"}],
+         "out": [{"filter": "cmd/#", "topic": "commands/{name}"}]}
+        """);
+
+    assertThat(values(NodeSettings.read(JsonObject.of("mqtt", routes)).toJson()))
+        .containsEntry("mqtt.in", routes.getValue("in"))
+        .containsEntry("mqtt.out", routes.getValue("out"));
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.FleetFixture;
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.Envelope;
@@ -13,6 +14,7 @@ import io.fencewire.app.doctor.FindingKind;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.released.DeadLetters;
+import io.fencewire.released.DeviceFixture;
 import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
@@ -228,6 +230,59 @@ class ReleasedAnswersTest {
     new Released("admin-presets.txt").mustBeAmong(now);
   }
 
+  @Test
+  @Tag("slow")
+  void aFleetOfDevicesAnswersWithWhatItDid(@TempDir Path folder) throws Exception {
+    try (FleetFixture fleet = new FleetFixture(folder)) {
+      DeviceFixture devices = DeviceFixture.start(fleet);
+      Path tokenFile = folder.resolve("admin.token");
+      http = new Http(fleet.vertx, DeviceFixture.openAdmin(fleet, tokenFile));
+      authorization =
+          Map.of("Authorization", "Bearer " + Files.readString(tokenFile).strip());
+      for (String path : List.of(
+          "session",
+          "devices?sort=name&descending=false&most=5",
+          "devices?state=online&members=acme/*&role=station&device=acme/1&search=acme&problems=false",
+          "trace?topic=orders/acme/1&key=A-1",
+          "trace?pattern=orders/*&key=A-1")) {
+        get(path, path);
+      }
+      get("trace?id=ID", "trace?id=" + devices.order());
+      listMetrics(ask(HttpMethod.GET, "/metrics", "").text());
+      post(
+          "request?node=backend",
+          JsonObject.of(
+              "member",
+              "acme/1",
+              "topic",
+              "doors",
+              "text",
+              "open",
+              "deadline",
+              true,
+              "seconds",
+              20));
+      post(
+          "enroller/codes?node=backend",
+          JsonObject.of("names", JsonArray.of("acme/1"), "seconds", 60, "replace", true));
+      post("devices/dismiss", JsonObject.of("peer", devices.gone().toString()));
+      post("hub/drain", new JsonObject());
+      get("hub/drain", "hub/drain");
+      post("hub/drain/cancel", new JsonObject());
+      get("hub/drain?node=backend", "hub/drain?node=backend"); // which is no hub
+      JsonObject rights =
+          JsonObject.of("name", "support", "devices", JsonArray.of("acme/*"), "allPorts", true);
+      String secret = post("tokens", rights).getString("token");
+      get("tokens", "tokens");
+      take(
+          "GET /api/v1/session with a scoped token",
+          http.get("/api/v1/session?access_token=" + secret));
+    }
+
+    now.removeIf(line -> line.matches("(?!fencewire_devices_)[a-z].*"));
+    new Released("admin-fleet.txt").mustBeAmong(now);
+  }
+
   private void useFiles() {
     String upload = "/api/v1/files?topic=firmware&name=a.bin&key=a&metadata=%7B%22version%22:2%7D"
         + "&copies=1&replicaRole=hub&seconds=60";
@@ -252,6 +307,14 @@ class ReleasedAnswersTest {
       Stream.of("etag", "accept-ranges", "content-range")
           .filter(answer.headers()::containsKey)
           .forEach(header -> now.add(asked + " has the header " + header));
+    }
+    String sha256 = "files/sha256?topic=firmware&hash=";
+    get(sha256 + "HASH", sha256 + reference.getString("hash"));
+    for (String condition : List.of("If-Match", "If-None-Match")) {
+      Map<String, String> headers = new HashMap<>(authorization);
+      headers.put(condition, condition.equals("If-Match") ? "\"other\"" : "*");
+      Answer answer = http.ask(HttpMethod.GET, download + reference.getString("hash"), headers, "");
+      now.add("GET " + download + "HASH [" + condition + "] -> " + answer.status());
     }
     String last = ask(HttpMethod.POST, upload + "&progress=true", "firmware 3")
         .text()

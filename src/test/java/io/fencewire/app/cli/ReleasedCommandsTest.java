@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import static io.fencewire.PrivateNetworkFixture.await;
 
+import io.fencewire.FleetFixture;
 import io.fencewire.NodeVerticle;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.TwoNodes;
@@ -11,6 +12,7 @@ import io.fencewire.options.AdminOptions;
 import io.fencewire.options.QuantityFormatter;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.released.DeadLetters;
+import io.fencewire.released.DeviceFixture;
 import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
@@ -113,6 +115,22 @@ class ReleasedCommandsTest {
           "{hub}", network.hub.address(),
           "{admin}", StandbyFixture.openAdmin(network, tokenFile) + " --token-file " + tokenFile);
       runSession("session-presets.txt", "command-output-presets.txt", places);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSessionWithDevicesHasTheSameCodesAndFields() throws Exception {
+    try (FleetFixture fleet = new FleetFixture(folder);
+        Nobody nobody = new Nobody()) {
+      DeviceFixture devices = DeviceFixture.start(fleet);
+      Path tokenFile = folder.resolve("admin.token");
+      Map<String, String> places = Map.of(
+          "{folder}", folder.toString(),
+          "{nobody}", nobody.address(),
+          "{order}", devices.order().toString(),
+          "{admin}", DeviceFixture.openAdmin(fleet, tokenFile) + " --token-file " + tokenFile);
+      runSession("session-fleet.txt", "command-output-fleet.txt", places);
     }
   }
 
