@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.fencewire.api.Asking;
 import io.fencewire.api.CodeOptions;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
@@ -35,7 +34,6 @@ import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.PublishedFile;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.api.Reading;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.SilentReplicaException;
 import io.fencewire.api.TopicPattern;
@@ -130,7 +128,6 @@ class PublicMethodsTest {
             new DeviceState[0],
             new CodeOptions(),
             new EnrollerOptions("north", "station", "acme/"),
-            new Asking(),
             new OwnerOptions(),
             new OwnerReport("1.1", true, 0, List.of(), List.of(), List.of()),
             new RoleOptions("till"),
@@ -148,7 +145,6 @@ class PublicMethodsTest {
             From.beginning(),
             new ReaderOptions(),
             new ConsumerOptions().setHubs(peer.identity()),
-            new Reading(),
             new PublishOptions(),
             network.files("videos"),
             file.reference(),

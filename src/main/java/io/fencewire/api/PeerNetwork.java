@@ -331,12 +331,6 @@ public final class PeerNetwork {
     return read(topic, name, BYTES, (author, problem) -> {}, how, handler);
   }
 
-  /** Starts a durable reader. {@link Reading} is the old name of {@link ReaderOptions}. */
-  public Future<Subscription> read(
-      String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
-    return read(topic, name, (ReaderOptions) how, handler);
-  }
-
   <T> Future<Subscription> read(
       String topic,
       String name,
@@ -516,11 +510,6 @@ public final class PeerNetwork {
                       + "' does not run"))
               : Future.succeededFuture());
     });
-  }
-
-  /** The old name of {@link #purge}. */
-  public Future<Void> forget(String topic) {
-    return purge(topic);
   }
 
   <T> MessageSubscription<T> stream(String topic, @Nullable From from, Codec<T> codec) {
@@ -707,11 +696,6 @@ public final class PeerNetwork {
   public Future<Buffer> request(String topic, Buffer body, PeerRequestOptions how) {
     return bus.call(
         () -> requestEncoded(topic, BYTES.encode(given(body, "body")), how).map(BYTES::decode));
-  }
-
-  /** Sends a load-balanced request. {@link Asking} is the old name of {@link PeerRequestOptions}. */
-  public Future<Buffer> request(String topic, Buffer body, Asking how) {
-    return request(topic, body, (PeerRequestOptions) how);
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * network.request("resize", photo, options).onSuccess(small -> log(small.length() + " bytes"));
  * }</pre>
  */
-public sealed class PeerRequestOptions permits Asking {
+public final class PeerRequestOptions {
   private Duration timeout = PeerNetwork.REQUEST_TIMEOUT;
   private boolean idempotent;
   private Consumer<PeerId> tried = peer -> {};

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * network.read("orders", "billing", options, order -> book(order));
  * }</pre>
  */
-public sealed class ReaderOptions permits Reading {
+public final class ReaderOptions {
 
   private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
   private boolean isFromNow;

@@ -144,12 +144,6 @@ public final class Topic<T> {
     return network.read(name, reader, codec, this::report, how, handler);
   }
 
-  /** Starts a durable reader. {@link Reading} is the old name of {@link ReaderOptions}. */
-  public Future<Subscription> read(
-      String reader, Reading how, Function<Message<T>, Future<Void>> handler) {
-    return read(reader, (ReaderOptions) how, handler);
-  }
-
   /**
    * Starts a durable reader whose handler gets many messages at once, of any authors. Its future acknowledges all of
    * them. A failed batch is retried in halves, so one bad message becomes one dead letter.

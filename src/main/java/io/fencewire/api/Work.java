@@ -98,9 +98,4 @@ public final class Work<Q, A> {
     return network.call(
         () -> network.requestEncoded(topic, question.encode(body), how).map(answer::decode));
   }
-
-  /** Sends a load-balanced request. {@link Asking} is the old name of {@link PeerRequestOptions}. */
-  public Future<A> request(Q body, Asking how) {
-    return request(body, (PeerRequestOptions) how);
-  }
 }

@@ -11,8 +11,6 @@ import org.junit.jupiter.api.Test;
 class OperationListTest {
   /** The methods that no case calls, as regular expressions, with the reason. */
   private static final Map<String, String> EXCEPTIONS = Map.of(
-      "PeerNetwork.forget.*|.*\\b(Reading|Asking)\\b.*",
-      "old names, which only call the new ones",
       "(NodeVerticle|JsonGateway|JsonCommands|ConfiguredTable|GroupHub)\\..*",
       "the parts of a node, which it deploys and calls itself",
       "NotStoredException\\..*",

@@ -295,7 +295,7 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient ApiAccessProvider Asking AssignmentGuard Blocks Codec ConsumerOptions"
+          "AnycastClient ApiAccessProvider AssignmentGuard Blocks Codec ConsumerOptions"
               + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
               + " PublishedFile FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
               + " FileFailureCodec FileTransferServer HostedTransfer"
@@ -303,7 +303,7 @@ final class HouseRules {
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
               + " MessageRejectedException MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishRouter PublishOptions"
-              + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
+              + " ReaderAdmin ReaderOptions RequestClient RoleOptions RttCache ServerDirectory"
               + " HealthCheckRegistration NotStoredException CodeOptions Enroller EnrolmentDecision EnrolmentRequest"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
               + " ValidatorRegistration Work DeadlineGuard DeviceListClient DevicePage DeviceQuery DeviceStatus DirectRequestOptions MemberRequestClient RequestDeadline"),

@@ -135,8 +135,7 @@ public final class ExpirySchedule implements Schedule {
       world.after(8 * SECOND, () -> archive.crash(false));
       world.after(78 * SECOND, archive::start);
       world.after(
-          9 * SECOND,
-          () -> network.hosts.forEach(host -> call(host, peers -> peers.forget(TOPIC))));
+          9 * SECOND, () -> network.hosts.forEach(host -> call(host, peers -> peers.purge(TOPIC))));
       world.after(10 * SECOND, () -> publish(network.hosts.get(0)));
     }
 
