@@ -2,7 +2,6 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.json.JsonCommandExecutor;
-import io.fencewire.api.json.JsonCommandNames;
 import io.fencewire.api.json.JsonCommandParser;
 import io.fencewire.api.json.JsonFormat;
 import io.fencewire.api.subscription.MessageSubscription;
@@ -94,10 +93,5 @@ public final class JsonCommands {
   /** Whether a valid command has failed because the node is absent, closing or full. */
   public static boolean isUnavailable(Throwable problem) {
     return JsonFormat.isUnavailable(problem);
-  }
-
-  /** The older name of a command that has two, such as {@code read} for {@code replay}. Any other text stays as it is. */
-  public static String releasedName(String command) {
-    return JsonCommandNames.released(command);
   }
 }

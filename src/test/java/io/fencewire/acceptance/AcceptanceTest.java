@@ -3,7 +3,6 @@ package io.fencewire.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fencewire.api.json.JsonCommandNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +51,7 @@ class AcceptanceTest {
   void everyJsonCommandHasSucceededInACaseOrIsAnException() throws IOException {
     assumeTrue(ONLY.isEmpty());
     Set<String> unused = OperationList.commands();
-    List<String> used =
-        SUITE.commands().stream().map(JsonCommandNames::released).toList();
+    List<String> used = List.copyOf(SUITE.commands());
     assertThat(unused).containsAll(used);
     used.forEach(unused::remove);
     assertThat(unused).isEqualTo(EXCEPTIONS.keySet());

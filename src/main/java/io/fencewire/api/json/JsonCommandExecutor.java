@@ -27,7 +27,6 @@ import io.fencewire.peer.Rtt;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.MemberPatterns;
 import io.fencewire.policy.PolicyEditor;
-import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -75,11 +74,10 @@ public final class JsonCommandExecutor {
     try {
       JsonCommandParser request = JsonCommandParser.of(body);
       String command = request.text("do");
-      return switch (JsonCommandNames.released(command)) {
+      return switch (command) {
         case "publish" -> publish(request);
         case "flush" -> flush(request);
-        case "read" -> read(request);
-        case "forget" -> forget(request);
+        case "replay" -> replay(request);
         case "purge" -> purge(request);
         case "syncStatus" -> syncStatus(request);
         case "skipped" -> new JsonReaderCommands(port).skipped(request);
@@ -186,7 +184,7 @@ public final class JsonCommandExecutor {
   }
 
   /** Returns one page of history. The next page starts after its last message. */
-  private Future<JsonObject> read(JsonCommandParser request) {
+  private Future<JsonObject> replay(JsonCommandParser request) {
     String topic = request.selector();
     int most = (int) request.number("most", 1, READ_MAX, READ);
     if (request.has("last") && request.has("after")) {
@@ -271,23 +269,6 @@ public final class JsonCommandExecutor {
           .put("isReading", one.isReading())));
       return new JsonObject().put("readers", readers);
     });
-  }
-
-  /** Deletes the messages of a topic, or one durable reader. */
-  private Future<JsonObject> forget(JsonCommandParser request) {
-    String topic = request.selector();
-    String reader = request.has("as") ? request.text("as") : null;
-    if (reader == null && TopicSelector.isPattern(topic)) {
-      throw new JsonCommandParser.Fault(
-          "as", "as is missing: a pattern names a reader to delete, and purges no topics");
-    }
-    if (reader == null) {
-      return purge(request);
-    }
-    request.end();
-    return network
-        .deleteReader(topic, reader)
-        .map(done -> JsonMapper.ofSelector(topic).put("as", reader));
   }
 
   private Future<JsonObject> purge(JsonCommandParser request) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Takes each command to the class that holds its state. */
 public final class JsonCommandRouter {
   /** The commands that leave something in a gateway, and that a client may repeat. */
-  private static final Set<String> STATEFUL = Set.of("subscribe", "continue", "handle");
+  private static final Set<String> STATEFUL = Set.of("subscribe", "startReader", "handle");
 
   private final NodeBus bus;
   private final JsonCommandExecutor commands;
@@ -59,12 +59,10 @@ public final class JsonCommandRouter {
 
   /** A WebSocket's commands always come to the same gateway. Those on the event bus go to the one that has their state. */
   private Future<JsonObject> route(@Nullable Object body, String client) {
-    if (!(body instanceof JsonObject given)) {
+    if (!(body instanceof JsonObject command)) {
       return commands.execute(body);
     }
-    String named = String.valueOf(given.getValue("do"));
-    String verb = JsonCommandNames.released(named);
-    JsonObject command = verb.equals(named) ? given : given.copy().put("do", verb);
+    String verb = String.valueOf(command.getValue("do"));
     boolean mayBeElsewhere = bus.isClustered()
         && client.equals(JsonBus.NO_CLIENT)
         && (STATEFUL.contains(verb) || (verb.equals("presence") && command.containsKey("cursor")))
@@ -80,7 +78,7 @@ public final class JsonCommandRouter {
     return switch (request.text("do")) {
       case "subscribe" ->
         subscriptions.has(request.selector(), request.has("as") ? request.text("as") : null);
-      case "continue" -> readers.has(request.selector(), request.text("as"));
+      case "startReader" -> readers.has(request.selector(), request.text("as"));
       case "handle" -> handlers.has(request.text("topic"));
       default -> commands.hasPresenceCursor(request.text("cursor"));
     };
@@ -91,13 +89,13 @@ public final class JsonCommandRouter {
     String verb = String.valueOf(command.getValue("do"));
     return switch (verb) {
       case "subscribe" -> Future.succeededFuture(subscriptions.subscribe(request, client));
-      case "continue" -> readers.start(request, client);
+      case "startReader" -> readers.start(request, client);
       case "consume" -> groups.consume(request, client);
       case "leave" -> groups.leaveEverywhere(request, client);
       case "latest" -> tables.read(command);
       case "handle" -> gateways.handle(request, client);
       case "drain" -> gateways.drain(request);
-      case "unsubscribe", "cancel" -> gateways.end(verb, request, client);
+      case "unsubscribe", "stopReader" -> gateways.end(verb, request, client);
       case "membership" -> members.status(request);
       case "release" ->
         client.equals(JsonBus.NO_CLIENT)

@@ -52,7 +52,7 @@ record JsonGatewayExchange(
         yield Future.succeededFuture(true);
       }
       case "leave" -> groups.leave(question.getString("address"), question.getString("client"));
-      case "cancel" -> readers.cancel(topic, question.getString("as"));
+      case "stopReader" -> readers.cancel(topic, question.getString("as"));
       default ->
         subscriptions.unsubscribe(topic, question.getString("as"), question.getString("client"));
     };
@@ -92,11 +92,11 @@ record JsonGatewayExchange(
         .map(drained -> JsonMapper.ofSelector(topic));
   }
 
-  /** Executes {@code unsubscribe} or {@code cancel} at every gateway. */
+  /** Executes {@code unsubscribe} or {@code stopReader} at every gateway. */
   Future<JsonObject> end(String verb, JsonCommandParser request, String client) {
     String topic = request.selector();
     JsonObject reply = JsonMapper.ofSelector(topic);
-    if (verb.equals("cancel") || request.has("as")) {
+    if (verb.equals("stopReader") || request.has("as")) {
       reply.put("as", request.text("as"));
     }
     request.end();

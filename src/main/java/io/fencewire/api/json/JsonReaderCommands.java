@@ -74,7 +74,7 @@ final class JsonReaderCommands {
     });
   }
 
-  /** Unlike {@code forget}, it can't purge a topic, and fails if there is no such reader. */
+  /** Deletes a reader, and counts its dead letters. Fails if there is no such reader. */
   Future<JsonObject> delete(JsonCommandParser request) {
     String selector = request.selector();
     String name = request.text("as");

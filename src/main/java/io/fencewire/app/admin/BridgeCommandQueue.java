@@ -28,7 +28,7 @@ final class BridgeCommandQueue {
 
   /** The commands whose reply may have the maximum size. */
   private static final Set<String> PAGES = Set.of(
-      "read",
+      "replay",
       "latest",
       "deadLetters",
       "readers",
@@ -42,7 +42,7 @@ final class BridgeCommandQueue {
 
   /** The commands that would delete or move what an earlier page is to show. */
   private static final Set<String> AFTER_PAGES =
-      Set.of("purge", "forget", "deleteReader", "retry", "discard", "seek");
+      Set.of("purge", "deleteReader", "retry", "discard", "seek");
 
   private final BridgeSocket socket;
   private final ByteBudget.Share input;

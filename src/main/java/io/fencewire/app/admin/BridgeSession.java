@@ -30,10 +30,10 @@ final class BridgeSession {
   private static final int ADDRESS_LENGTH_MAX = 2_048;
 
   // With these limits, all clients of scoped tokens together stay below the gateway's limits.
-  private static final int SCOPED_ADDRESSES_MAX = 256;
+  static final int SCOPED_ADDRESSES_MAX = 256;
   private static final int SCOPED_INSTANCES_MAX = 16;
 
-  private static final Set<String> STARTS = Set.of("continue", "consume", "handle");
+  private static final Set<String> STARTS = Set.of("startReader", "consume", "handle");
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;
@@ -186,7 +186,7 @@ final class BridgeSession {
     for (BridgeConsumers node : nodes) {
       if (address.equals(node.bus().addresses().json())) {
         JsonObject command = body instanceof JsonObject json ? json : new JsonObject();
-        String verb = JsonCommands.releasedName(String.valueOf(command.getValue("do")));
+        String verb = String.valueOf(command.getValue("do"));
         boolean isQueued = commands.offer(
             verb,
             () -> (account == null
@@ -320,7 +320,7 @@ final class BridgeSession {
       return verb.equals("drain") && command.size() == 2 ? addresses.jsonHandler(topic) : null;
     }
     return switch (command.size() == 3 ? verb : "") {
-      case "cancel" -> addresses.jsonReader(topic, name);
+      case "stopReader" -> addresses.jsonReader(topic, name);
       case "unsubscribe" -> addresses.jsonSubscription(topic, name);
       default -> null;
     };

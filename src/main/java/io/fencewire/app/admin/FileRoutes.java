@@ -70,7 +70,7 @@ final class FileRoutes {
     QueryParameters query = new QueryParameters(routing);
     ScopedTokenGuard.require(
         routing,
-        CsrfGuard.isRead(routing.request()) ? "read" : "publish",
+        CsrfGuard.isRead(routing.request()) ? "fetchFile" : "publishFile",
         JsonObject.of(TOPIC, query.text(TOPIC)));
     return query.parse(TOPIC, rest.node(routing).network()::files);
   }
@@ -185,7 +185,7 @@ final class FileRoutes {
         .files()
         .map(all -> all.stream()
             .filter(file -> account == null
-                || account.authorizer().denial("read", JsonObject.of(TOPIC, file.topic())) == null)
+                || account.authorizer().denial("files", JsonObject.of(TOPIC, file.topic())) == null)
             .toList());
   }
 

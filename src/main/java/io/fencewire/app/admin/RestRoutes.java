@@ -127,10 +127,10 @@ final class RestRoutes {
     ofNode(router.get(ROOT + "/topics"), this::topics);
     ofNode(
         router.delete(ROOT + "/topics/:topic"),
-        (node, routing) -> node.command("forget", JsonObject.of(TOPIC, routing.pathParam(TOPIC))));
+        (node, routing) -> node.command("purge", JsonObject.of(TOPIC, routing.pathParam(TOPIC))));
     ofNode(
         router.delete(ROOT + "/topics"),
-        (node, routing) -> node.command("forget", parameters(routing, TOPIC)));
+        (node, routing) -> node.command("purge", parameters(routing, TOPIC)));
     ofNode(
         router.get(ROOT + "/readers"),
         (node, routing) -> node.command("readers", new JsonObject()));

@@ -133,7 +133,7 @@ final class SseRoutes {
   }
 
   private void messages(RoutingContext routing, NodeClient node, String topic) {
-    ScopedTokenGuard.require(routing, "read", JsonMapper.ofSelector(topic));
+    ScopedTokenGuard.require(routing, "replay", JsonMapper.ofSelector(topic));
     From from = resumeFrom(routing.request(), from(routing.request()));
     MessageStream<Envelope<Buffer>> messages =
         JsonCommands.streamWithHeaders(node.network(), topic, from);

@@ -68,7 +68,7 @@ final class TokenAccount {
     return denial != null
         ? denial
         : switch (verb) {
-          case "continue" -> count("readers", READERS_MAX, command, "topic", "pattern", "as");
+          case "startReader" -> count("readers", READERS_MAX, command, "topic", "pattern", "as");
           case "latest" ->
             count("tables", TABLES_MAX, command, "topic", "key", "removed", "byAuthor");
           case "presence" -> count("lists of witnesses", WITNESS_LISTS_MAX, command, "witnesses");

@@ -54,7 +54,7 @@ record TokenAuthorizer(ScopedToken token) {
       case "publish", "flush" -> topic(token.publish(), "publish on", command);
       case "request" -> topic(token.request(), "send requests on", command);
       case "handle", "drain" -> topic(token.handle(), "handle", command);
-      case "read", "files" -> read(command);
+      case "replay", "files" -> read(command);
       case "publishFile", "startUpload" ->
         adminField(command, "owner").or(() -> topic(token.publish(), "publish on", command));
       case "fetchFile", "startDownload" -> adminField(command, "owner").or(() -> read(command));
@@ -65,7 +65,7 @@ record TokenAuthorizer(ScopedToken token) {
       case "subscribe", "unsubscribe" -> adminField(command, "as").or(() -> read(command));
       case "latest" -> adminField(command, "table", "dismissMissing").or(() -> read(command));
       // With a group, these commands would not name the topic that they read.
-      case "continue", "cancel", "deadLetters", "retry" ->
+      case "startReader", "stopReader", "deadLetters", "retry" ->
         adminField(command, "group")
             .or(() -> read(command))
             .or(() -> listed(token.readers(), "reader", command.getValue("as")));

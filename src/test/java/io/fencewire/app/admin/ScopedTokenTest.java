@@ -46,6 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients with scoped tokens at the admin port of a hub. */
 @Tag("slow")
@@ -173,10 +175,7 @@ class ScopedTokenTest {
             "flush",
             "subscribe",
             "unsubscribe",
-            "read",
             "latest",
-            "continue",
-            "cancel",
             "replay",
             "startReader",
             "stopReader",
@@ -198,17 +197,53 @@ class ScopedTokenTest {
             "readChunk",
             "transferStatus",
             "cancelTransfer");
-    assertDenied(all, "'do':'read','topic':'\\u0000fencewire.cards'");
+    assertDenied(all, "'do':'replay','topic':'\\u0000fencewire.cards'");
     assertDenied(all, "'do':'publish','topic':'\\u0000fencewire.cards','text':''");
     assertDenied(all, "'do':'request','topic':'fencewire.presence','text':''");
     assertDenied(all, "'do':'handle','topic':'fencewire.presence'");
-    assertDenied(all, "'do':'continue','topic':'a','as':'unlisted'");
     assertDenied(all, "'do':'startReader','topic':'a','as':'unlisted'");
     assertDenied(all, "'do':'consume','topic':'wages','group':'pay'");
     assertDenied(all, "'do':'deadLetters','topic':'a','as':'r','group':'pay'");
     assertDenied(all, "'do':'subscribe','topic':'a','as':'theirs'");
     assertDenied(all, "'do':'latest','topic':'a','key':'k','dismissMissing':true");
     assertDenied(all, "'do':'latest','topic':'a','key':'k','table':'theirs'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read", "continue", "cancel", "forget"})
+  void aVerbOfAnEarlierReleaseIsUnknown(String verb) {
+    await(network.publish("a", Buffer.buffer("kept")));
+    BridgeClient admin = connect(ADMIN);
+
+    for (String more : List.of("", ",'as':'r'")) {
+      assertThat(call(admin, "'do':'" + verb + "','topic':'a'" + more).getString("error"))
+          .startsWith("do must be ")
+          .endsWith("not '" + verb + "'");
+    }
+    assertThat(call(admin, "'do':'replay','topic':'a'").encode()).contains("kept");
+  }
+
+  @Test
+  void aClientStopsOnlyTheReadersThatItRuns() {
+    String token = create("job", "'read':'a','readers':'r'");
+    BridgeClient runner = connect(token);
+    String reader = "'topic':'a','as':'r'";
+    runner.start(json("'do':'startReader'," + reader));
+
+    assertThat(call(connect(token), "'do':'stopReader'," + reader).getString("error"))
+        .isEqualTo("can't stopReader: a client with a scoped token ends only what it runs itself");
+    assertThat(call(runner, "'do':'stopReader'," + reader)).isEqualTo(json(reader));
+  }
+
+  @Test
+  void aClientAtItsLimitOfAddressesStartsNoReader() {
+    BridgeClient client = connect(create("job", "'read':'*','readers':'r'"));
+    for (int i = 0; i < BridgeSession.SCOPED_ADDRESSES_MAX; i++) {
+      client.register(JSON + ".continue.t" + i + ".r");
+    }
+
+    assertThat(call(client, "'do':'startReader','topic':'more','as':'r'").getString("error"))
+        .contains("at most " + BridgeSession.SCOPED_ADDRESSES_MAX + " addresses");
   }
 
   @Test
@@ -268,7 +303,7 @@ class ScopedTokenTest {
       assertThat(client.at("").poll()).as(address).asString().contains("access_denied");
     }
     String address = client.start(json("'do':'subscribe','pattern':'a.*.x'"));
-    call(client, "'do':'read','topic':'b'"); // it follows the subscription through the gateway
+    call(client, "'do':'replay','topic':'b'"); // it follows the subscription through the gateway
 
     assertThat(
             ask(token, "POST /api/v1/publish", "'topic':'a.1.x','text':'tea'").status())
@@ -285,13 +320,13 @@ class ScopedTokenTest {
             await(vertx.eventBus().request(address, json("'topic':'a','text':'for reader b.r'"))))
         .hasMessageContaining("clients");
 
-    call(client, "'do':'continue','topic':'a.b','as':'r'");
+    call(client, "'do':'startReader','topic':'a.b','as':'r'");
     await(network.publish("a.b", Buffer.buffer("own")));
 
     JsonObject message = client.next(address);
     assertThat(message.getJsonObject("body").getString("text")).isEqualTo("own");
     client.reply(message, new JsonObject());
-    assertThat(call(client, "'do':'cancel','topic':'a.b','as':'r'").getString("error"))
+    assertThat(call(client, "'do':'stopReader','topic':'a.b','as':'r'").getString("error"))
         .isNull();
     await(network.deleteReader("a.b", "r"));
   }
@@ -460,7 +495,7 @@ class ScopedTokenTest {
       assertThat(answer.status()).as("%s: %s", path, answer.text()).isGreaterThanOrEqualTo(400);
       assertThat(answer.text()).as(path).doesNotContain("confidential");
     }
-    assertThat(call(connect(token), "'do':'read','topic':'a'").encode()).contains("kept");
+    assertThat(call(connect(token), "'do':'replay','topic':'a'").encode()).contains("kept");
   }
 
   @Test
@@ -607,7 +642,7 @@ class ScopedTokenTest {
         ScopedToken.create(json("'name':'job'," + EVERYTHING), "", Instant.EPOCH),
         new HashMap<>(),
         AdminOptions.USUAL_CLIENTS);
-    Map.of("continue", TokenAccount.READERS_MAX, "latest", TokenAccount.TABLES_MAX)
+    Map.of("startReader", TokenAccount.READERS_MAX, "latest", TokenAccount.TABLES_MAX)
         .forEach((verb, max) -> {
           for (int i = 0; i < 2 * max; i++) {
             assertThat(account.admit(verb, json("'as':'r','topic':'t" + i % max + "'")))
