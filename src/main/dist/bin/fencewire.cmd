@@ -18,7 +18,7 @@ exit /b 1
 :found
 rem These end before the optimising compiler would pay.
 set "FW_SHORT="
-for %%C in (publish request topics readers groups tables peers connect disconnect ban log record rules token doctor drain network member role config keygen init status topic reader group table rule peer flight help generate-completion -h --help -V --version) do if "%~1"=="%%C" set "FW_SHORT=-XX:TieredStopAtLevel=1"
+for %%C in (publish request connect disconnect ban log token doctor drain network member role config keygen init status topic reader group table rule peer flight help generate-completion -h --help -V --version) do if "%~1"=="%%C" set "FW_SHORT=-XX:TieredStopAtLevel=1"
 
 rem The heap of a node starts small, unless the user has options, which may choose a collector or a size.
 set "FW_HEAP=-XX:+UseSerialGC -Xms24m"

@@ -89,7 +89,7 @@ record OptionType<T>(
   static OptionType<String> secret(String form, UnaryOperator<String> normalizer) {
     return asGiven(form, text -> {
       if (text.equals(InvitationMasker.MASK)) {
-        throw new WrongItem("this is the mask that 'fencewire config' prints in its place", null);
+        throw new WrongItem("this is the mask that 'fencewire config list' prints in its place", null);
       }
       try {
         return text.isEmpty() ? text : normalizer.apply(text);

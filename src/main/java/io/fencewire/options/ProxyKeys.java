@@ -29,7 +29,8 @@ final class ProxyKeys {
   static final OptionKey<String> PASSWORD = new OptionKey<>(
       "proxy.password",
       OptionType.text(
-          "one line of text, and not the mask that 'fencewire config' prints", "(?!\\*{3}$).*"),
+          "one line of text, and not the mask that 'fencewire config list' prints",
+          "(?!\\*{3}$).*"),
       all -> "",
       "none",
       "the password at the proxy. `config` and errors show `***`");

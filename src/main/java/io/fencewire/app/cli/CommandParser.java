@@ -79,15 +79,12 @@ public final class CommandParser implements Callable<Integer> {
       TablesCommand.class,
       DrainCommand.class,
       PeerCommand.class,
-      PeersCommand.class,
       ConnectCommand.class,
       DisconnectCommand.class,
       BanCommand.class,
       TokenCommand.class,
       LogCommand.class,
       FlightCommand.class,
-      FlightCommand.ReleasedSave.class,
-      FlightCommand.ReleasedShow.class,
       SendFileCommand.class,
       ReceiveCommand.class,
       NetworkCommand.class,
@@ -243,6 +240,14 @@ public final class CommandParser implements Callable<Integer> {
     List<String> args = parsed.originalArgs();
     if (args.stream().anyMatch(InvisibleCharacters::areLost)) {
       throw new ParameterException(command, "lost"); // said by the handler
+    }
+    if (parsed.hasSubcommand() && parsed.hasMatchedPositional(0)) {
+      // The parser has taken the word before the command for a verticle, which no command uses.
+      String word = parsed.matchedPositionalValue(0, "");
+      throw new ParameterException(
+          command,
+          "there is no command '" + word + "'" + CommandSuggester.hint(word, parsed.commandSpec())
+              + "; see 'fencewire --help'");
     }
     for (String flag : NodeFlags.NAMES) {
       if (parsed.hasSubcommand() && parsed.hasMatchedOption(flag)) {
@@ -433,7 +438,6 @@ public final class CommandParser implements Callable<Integer> {
         entry(RulesCommand.class, RulesCommand::new),
         entry(TablesCommand.class, TablesCommand::new),
         entry(DrainCommand.class, DrainCommand::new),
-        entry(PeersCommand.class, PeersCommand::new),
         entry(PublishCommand.class, PublishCommand::new),
         entry(FlushCommand.class, FlushCommand::new),
         entry(SubscribeCommand.class, SubscribeCommand::new),
@@ -446,7 +450,6 @@ public final class CommandParser implements Callable<Integer> {
         entry(DoctorCommand.class, DoctorCommand::new),
         entry(LogCommand.class, LogCommand::new),
         entry(RecordCommand.class, RecordCommand::new),
-        entry(FlightCommand.ReleasedSave.class, FlightCommand.ReleasedSave::new),
         entry(StatusCommand.class, StatusCommand::new),
         entry(DevicesCommand.class, DevicesCommand::new),
         entry(TraceCommand.class, TraceCommand::new),

@@ -12,52 +12,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code fencewire config}: prints, explains and validates the effective configuration. */
 @Command(
     name = "config",
-    description = {
-      "Prints, explains and validates the effective configuration: the file, overridden by FENCEWIRE_ environment variables and by flags.",
-      "Without a COMMAND it prints the keys by their old names, which scripts rely on."
-    },
+    description = "Prints, explains and validates the effective configuration: the file, overridden by FENCEWIRE_ environment variables and by flags.",
     mixinStandardHelpOptions = true)
-public final class ConfigCommand implements Callable<Integer> {
+public final class ConfigCommand {
   private final Map<String, String> environment;
 
   @Spec
   private @Nullable CommandSpec spec;
-
-  @Mixin
-  private final SourceOptions released = new SourceOptions();
-
-  @Option(names = "--new-names", hidden = true)
-  private boolean newNames;
-
-  @ArgGroup
-  private @Nullable Instead instead;
-
-  /** The released options, which the subcommands replace. */
-  private static final class Instead {
-    @Option(names = "--explain", paramLabel = "KEY", hidden = true)
-    private @Nullable String explain;
-
-    @Option(names = "--validate", hidden = true)
-    private boolean validate;
-
-    @Option(names = "--verbose", hidden = true)
-    private boolean verbose;
-  }
 
   /** The options that give a configuration, as when starting a node. */
   static final class SourceOptions {
@@ -76,25 +49,6 @@ public final class ConfigCommand implements Callable<Integer> {
     this.environment = environment;
   }
 
-  @Override
-  public Integer call() {
-    Instead task = Objects.requireNonNullElseGet(instead, Instead::new);
-    if (task.explain != null) {
-      explain(task.explain, released);
-    } else if (task.validate) {
-      validate(released);
-    } else {
-      print(released, newNames ? Names.NEW : Names.OLD, task.verbose);
-      if (!newNames && TerminalInfo.isErrorTerminal()) {
-        line()
-            .getErr()
-            .println(
-                "note: these are the keys' old names; 'fencewire config list' prints those of the manual");
-      }
-    }
-    return 0;
-  }
-
   @Command(
       name = "list",
       description =
@@ -104,7 +58,9 @@ public final class ConfigCommand implements Callable<Integer> {
       @Mixin SourceOptions source,
       @Option(names = "--verbose", description = "Print the source of each value.")
           boolean verbose) {
-    print(source, Names.NEW, verbose);
+    NodeSettings settings = settings(source);
+    JsonObject json = verbose ? settings.toJsonWithOrigins(Names.NEW) : settings.toSavedJson(Names.NEW);
+    line().getOut().println(json.encodePrettily());
   }
 
   @Command(
@@ -135,21 +91,8 @@ public final class ConfigCommand implements Callable<Integer> {
     }
   }
 
-  private void print(SourceOptions source, Names names, boolean verbose) {
-    NodeSettings settings = settings(source);
-    line()
-        .getOut()
-        .println((verbose ? settings.toJsonWithOrigins(names) : settings.toSavedJson(names))
-            .encodePrettily());
-  }
-
   /** The settings, if a node could start with them. */
   private NodeSettings settings(SourceOptions source) {
-    ParseResult parsed = line().getParseResult();
-    if (parsed.hasSubcommand() && !parsed.matchedOptions().isEmpty()) {
-      throw new IllegalArgumentException(
-          "put all options after '" + parsed.subcommand().commandSpec().name() + "'");
-    }
     JsonObject given =
         source.conf == null ? new JsonObject() : JsonArgument.read("--conf", source.conf);
     NodeSettings settings = source.flags.override(NodeSettings.read(given, environment));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code fencewire peer crawl}, and the code that runs the crawl. */
-class CrawlCommandOptions extends DialMixin {
+final class CrawlCommandOptions extends DialMixin {
   /** The time allowed for startup, the last visits and shutdown, beyond {@code --for}. */
   private static final Duration OVERHEAD_MAX = Duration.ofMinutes(1);
 

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,11 +19,10 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire group}: lists and moves a hub's consumer groups, and handles their dead letters. */
 @Command(
     name = "group",
-    aliases = "groups",
     description =
         "Lists and moves the consumer groups of a running hub, and handles their dead letters.",
     mixinStandardHelpOptions = true)
-public final class GroupsCommand implements Callable<Integer> {
+public final class GroupsCommand {
   private static final List<String> HEAD =
       List.of("GROUP", "TOPIC", "MEMBERS", "LAG", "DEAD-LETTERS");
   private static final List<String> MEMBER_HEAD = List.of("NODE", "NAME", "IN-FLIGHT", "HANDLED");
@@ -66,13 +64,6 @@ public final class GroupsCommand implements Callable<Integer> {
 
     @Option(names = "--all", description = "All dead letters of the group.")
     private boolean all;
-  }
-
-  /** The released form of the list has no subcommand. */
-  @Override
-  public Integer call() throws IOException {
-    list();
-    return 0;
   }
 
   @Command(

@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.OutputBuffer;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,8 @@ final class OutputFailureHandler {
   void watch(Object command) {
     if (command instanceof SubscribeCommand) {
       onFailure(0, problem -> exit(ExitCode.OK));
-    } else if (command instanceof PeersCommand) {
+    } else if (command instanceof Method method
+        && method.getDeclaringClass() == PeerCommand.class) { // for a crawl
       onFailure(GRACE_MILLIS, problem -> exit(ExitCode.OK));
     } else if (command instanceof DevnetCommand) { // 0 would say that its checks have passed
       onFailure(GRACE_MILLIS, problem -> exit(CLOSED_PIPE));

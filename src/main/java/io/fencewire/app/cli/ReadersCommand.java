@@ -5,7 +5,6 @@ import static io.fencewire.app.cli.ListFormatter.cell;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,11 +14,10 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire reader}: lists, moves and deletes durable readers, and handles their dead letters. */
 @Command(
     name = "reader",
-    aliases = "readers",
     description =
         "Lists, moves and deletes the durable readers of a running node, and handles their dead letters.",
     mixinStandardHelpOptions = true)
-public final class ReadersCommand implements Callable<Integer> {
+public final class ReadersCommand {
   private static final List<String> HEAD =
       List.of("TOPIC", "READER", "LAG", "DEAD-LETTERS", "READING");
 
@@ -68,13 +66,6 @@ public final class ReadersCommand implements Callable<Integer> {
 
     @Option(names = "--all", description = "All dead letters of the reader.")
     private boolean all;
-  }
-
-  /** The released form of the list has no subcommand. */
-  @Override
-  public Integer call() throws IOException {
-    list();
-    return 0;
   }
 
   @Command(

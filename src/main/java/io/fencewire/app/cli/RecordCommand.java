@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         "Saves the flight record of a running node, which is its history of recent connection events, for 'fencewire flight show'. Never "
             + "overwrites a file.",
     mixinStandardHelpOptions = true)
-public class RecordCommand implements Callable<Integer> {
+public final class RecordCommand implements Callable<Integer> {
   @Mixin
   private final AdminPortMixin admin;
 

@@ -10,7 +10,6 @@ import io.fencewire.server.flight.InvariantViolation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
           + "not a flight record."
     },
     mixinStandardHelpOptions = true)
-public class ReplayCommand implements Callable<Integer> {
+public final class ReplayCommand implements Callable<Integer> {
   private static final int BROKEN = 1;
 
   @Spec
@@ -95,10 +94,7 @@ public class ReplayCommand implements Callable<Integer> {
     try {
       return FlightFile.read(file);
     } catch (IOException unreadable) {
-      String hint = Files.isRegularFile(file)
-          ? ""
-          : "; this command reads a flight record. To replay a topic, use 'fencewire subscribe TOPIC --from-start'";
-      throw new IllegalArgumentException(unreadable.getMessage() + hint, unreadable);
+      throw new IllegalArgumentException(String.valueOf(unreadable.getMessage()), unreadable);
     }
   }
 

@@ -2,29 +2,20 @@ package io.fencewire.app.cli;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code fencewire rule}: says how full the refusing rules of a running node are, and what they wait for. */
 @Command(
     name = "rule",
-    aliases = "rules",
     description = "Shows the refusing retention rules of a running node.",
     mixinStandardHelpOptions = true)
-public final class RulesCommand implements Callable<Integer> {
+public final class RulesCommand {
   @Mixin
   private final AdminPortMixin admin;
 
   RulesCommand(AdminPortMixin admin) {
     this.admin = admin;
-  }
-
-  /** The released form of the list has no subcommand. */
-  @Override
-  public Integer call() throws IOException {
-    list();
-    return 0;
   }
 
   @Command(

@@ -5,17 +5,15 @@ import static io.fencewire.app.cli.ListFormatter.cell;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code fencewire table}: lists the last-value tables of a running node. */
 @Command(
     name = "table",
-    aliases = "tables",
     description = "Shows the last-value tables of a running node.",
     mixinStandardHelpOptions = true)
-public final class TablesCommand implements Callable<Integer> {
+public final class TablesCommand {
   private static final List<String> HEAD =
       List.of("TOPIC", "TABLE", "KEYS", "SIZE", "OPEN", "COMPLETE", "CONFIGURED");
 
@@ -24,13 +22,6 @@ public final class TablesCommand implements Callable<Integer> {
 
   TablesCommand(AdminPortMixin admin) {
     this.admin = admin;
-  }
-
-  /** The released form of the list has no subcommand. */
-  @Override
-  public Integer call() throws IOException {
-    list();
-    return 0;
   }
 
   @Command(

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,10 +14,9 @@ import picocli.CommandLine.Mixin;
 /** {@code fencewire topic}: lists the topics of a running node. */
 @Command(
     name = "topic",
-    aliases = "topics",
     description = "Shows the topics of a running node.",
     mixinStandardHelpOptions = true)
-public final class TopicsCommand implements Callable<Integer> {
+public final class TopicsCommand {
   private static final List<String> HEAD = List.of(
       "TOPIC",
       "MESSAGES",
@@ -37,13 +35,6 @@ public final class TopicsCommand implements Callable<Integer> {
 
   TopicsCommand(AdminPortMixin admin) {
     this.admin = admin;
-  }
-
-  /** The released form of the list has no subcommand. */
-  @Override
-  public Integer call() throws IOException {
-    list();
-    return 0;
   }
 
   @Command(

@@ -27,7 +27,7 @@ public record CrawlOptions(
   /** Checks the ranges. */
   public CrawlOptions {
     starts = List.copyOf(starts);
-    mustBe(!starts.isEmpty(), "--crawl needs a start address");
+    mustBe(!starts.isEmpty(), "a crawl needs a start address");
     mustBe(
         limit >= 1 && limit <= LIMIT_MAX, "--limit must be 1 to " + LIMIT_MAX + ", not " + limit);
     mustBe(

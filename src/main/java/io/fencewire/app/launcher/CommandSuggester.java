@@ -1,9 +1,11 @@
 package io.fencewire.app.launcher;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Finds the command that a mistyped word may mean. */
@@ -15,14 +17,15 @@ public final class CommandSuggester {
 
   /** A suffix for an error, such as {@code " (did you mean 'publish'?)"}. Empty if none is near. */
   public static String hint(String typed, CommandSpec parent) {
-    Map<String, String> commands = new TreeMap<>(OldSpellings.replacedCommands(parent));
-    for (CommandSpec command : OldSpellings.shownCommands(parent)) {
+    Map<String, String> commands = new TreeMap<>();
+    List<CommandSpec> all = commandsOf(parent);
+    for (CommandSpec command : all) {
       commands.put(command.name(), command.name());
       if (command.subcommands().containsKey("list")) {
         commands.put(command.name() + "s", command.name() + " list");
       }
     }
-    for (CommandSpec command : OldSpellings.shownCommands(parent)) {
+    for (CommandSpec command : all) {
       command
           .subcommands()
           .keySet()
@@ -45,6 +48,14 @@ public final class CommandSuggester {
       }
     }
     return hint;
+  }
+
+  /** The subcommands, each once although it may have an alias. */
+  public static List<CommandSpec> commandsOf(CommandSpec parent) {
+    return parent.subcommands().values().stream()
+        .distinct()
+        .map(CommandLine::getCommandSpec)
+        .toList();
   }
 
   /** The edit distance. A swap of two neighbours is one edit. */

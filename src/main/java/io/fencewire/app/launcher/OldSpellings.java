@@ -1,11 +1,8 @@
 package io.fencewire.app.launcher;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -13,10 +10,6 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class OldSpellings {
   /** These names are hidden where the option also has a clearer one. */
   private static final Set<String> OPTIONS = Set.of("--folder", "--key");
-
-  /** What replaces each hidden command. */
-  private static final Map<String, String> COMMANDS =
-      Map.of("peers", "peer list", "record", "flight save", "replay", "flight show");
 
   private OldSpellings() {}
 
@@ -33,21 +26,5 @@ public final class OldSpellings {
               : OptionSpec.builder(option).names(names).build();
         })
         .toList();
-  }
-
-  /** The subcommands that help shows, each once. */
-  public static List<CommandSpec> shownCommands(CommandSpec parent) {
-    return parent.subcommands().values().stream()
-        .distinct()
-        .map(CommandLine::getCommandSpec)
-        .filter(command -> !command.usageMessage().hidden())
-        .toList();
-  }
-
-  /** The hidden commands of this parent, each with the form that replaces it. */
-  static Map<String, String> replacedCommands(CommandSpec parent) {
-    Map<String, String> replaced = new HashMap<>(COMMANDS);
-    replaced.keySet().retainAll(parent.subcommands().keySet());
-    return replaced;
   }
 }

@@ -3,13 +3,17 @@ package io.fencewire.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
-import io.fencewire.app.launcher.OldSpellings;
+import io.fencewire.app.launcher.CommandSuggester;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** How a user finds the right command. */
@@ -32,7 +36,7 @@ class CommandHelpTest {
     "PEERS, peer list",
     "members, member list",
     "health, status",
-    "recrod a, flight save",
+    "flihgt save a, flight",
     "help pubish, publish",
     "role list --dir a, --owner",
     "sendfile a b, send-file",
@@ -42,7 +46,7 @@ class CommandHelpTest {
     "member invte anna, invite",
     "run --config hub.json, --conf",
     "--config hub.json, --conf",
-    "config --config=hub.json, --conf",
+    "config list --config=hub.json, --conf",
     "run --data-dir hub, --data",
     "--data-dir hub, --data",
     "topic list --datadir hub, --data",
@@ -65,14 +69,6 @@ class CommandHelpTest {
   }
 
   @Test
-  void replayOfATopicPointsToSubscribe() {
-    CommandRun run = CommandRun.of(Map.of(), "replay", "orders");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("there is no file orders", "subscribe TOPIC --from-start");
-  }
-
-  @Test
   void aStartBuildsNoOtherCommandUnlessAWordMayMeanOne() {
     assertThat(commandsFor("run --data node")).contains("run").doesNotContain("publish");
     assertThat(commandsFor("-conf hub.json -cluster")).doesNotContain("publish");
@@ -90,7 +86,7 @@ class CommandHelpTest {
   void everyCommandIsListedAndHasAnExampleThatParses() {
     CommandLine program =
         CommandParser.commandLine(new Surroundings(Map.of(), Map.of(), ""), launch -> 0);
-    OldSpellings.shownCommands(program.getCommandSpec()).forEach(shown -> {
+    CommandSuggester.commandsOf(program.getCommandSpec()).forEach(shown -> {
       String name = shown.name();
       CommandLine command = shown.commandLine();
       assertThat(program.getUsageMessage()).containsPattern("(  |, )" + name + "[ ,]");
@@ -104,20 +100,38 @@ class CommandHelpTest {
         .forEach(line -> program.parseArgs(line.split(" ")));
   }
 
+  /** The parser could take such a word for a verticle, and start a node or another command. */
   @ParameterizedTest
-  @CsvSource({
-    "--help, topic, topics",
-    "--help, flight, replay",
-    "member invite --help, --owner, --folder",
-    "doctor --help, --owner, --folder",
-    "publish --help, --message-key, --key",
-    "peer crawl --help, --key-file, --key=",
-    "config --help, list, --new-names",
-  })
-  void theHelpShowsOnlyTheNewSpelling(String line, String shown, String hidden) {
-    assertThat(CommandRun.of(Map.of(), line.split(" ")).out())
-        .contains(shown)
-        .doesNotContain(hidden);
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "topics                          | there is no command 'topics' (did you mean 'topic list'?)",
+        "readers --data DIR              | there is no command 'readers' (did you mean 'reader list'?)",
+        "readers seek orders billing end | there is no command 'readers'",
+        "groups --json --admin 4180      | there is no command 'groups' (did you mean 'group list'?)",
+        "tables --data DIR               | there is no command 'tables' (did you mean 'table list'?)",
+        "rules --admin 4180              | there is no command 'rules' (did you mean 'rule list'?)",
+        "peers --explain anna            | there is no command 'peers' (did you mean 'peer list'?)",
+        "help peers                      | there is no command 'peers'",
+        "record DIR                      | there is no command 'record'",
+        "record generate-completion      | there is no command 'record'",
+        "replay orders                   | there is no command 'replay'",
+        "config --validate               | Unknown option: '--validate'",
+        "config --explain peers.inbound  | Unknown option",
+        "config --new-names              | Unknown option: '--new-names'",
+      })
+  void aSpellingOfAnEarlierReleaseIsUnknown(String line, String error, @TempDir Path folder) {
+    String[] args = Stream.of(line.split(" +"))
+        .map(word -> word.equals("DIR") ? folder.resolve("node").toString() : word)
+        .toArray(String[]::new);
+
+    CommandRun run = CommandRun.of(Map.of(), args);
+
+    assertThat(run.err()).contains(error);
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.out()).isEmpty();
+    assertThat(folder).isEmptyDirectory();
   }
 
   @Test
@@ -126,12 +140,13 @@ class CommandHelpTest {
         .contains("\"hub\" \"gateway\" \"device\" \"peer\"");
   }
 
-  @Test
-  void onlyTheListOfTheConfigurationHasTheNewNames() {
-    assertThat(CommandRun.of(Map.of(), "config", "list", "--name", "anna").out())
-        .contains("\"outbound\"", "\"anna\"");
-    assertThat(CommandRun.of(Map.of(), "config").out()).contains("\"dialled\"");
-    assertThat(CommandRun.of(Map.of(), "config", "--name", "anna", "list").err())
-        .contains("put all options after 'list'");
+  @ParameterizedTest
+  @ValueSource(strings = {"config", "topic", "reader", "group", "table", "rule", "peer"})
+  void aGroupOfCommandsNeedsOneOfThem(String group) {
+    CommandRun run = CommandRun.of(Map.of(), group);
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.out()).isEmpty();
+    assertThat(run.err()).contains("'" + group + "' needs one of the commands ", "list");
   }
 }

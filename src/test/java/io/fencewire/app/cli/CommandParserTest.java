@@ -183,16 +183,6 @@ class CommandParserTest {
   }
 
   @Test
-  void configPrintsTheNewNamesOnlyOnRequest() {
-    assertThat(execute("config")).isZero();
-    assertThat(out.toString()).contains("dialled").doesNotContain("outbound");
-    out.getBuffer().setLength(0);
-
-    assertThat(execute("config", "--new-names", "--verbose")).isZero();
-    assertThat(out.toString()).contains("outbound").doesNotContain("dialled");
-  }
-
-  @Test
   void configSaysWhereAValueCameFromExplainsAndValidates() {
     assertThat(execute("config", "list", "--verbose")).isZero();
     assertThat(out.toString()).contains("\"from\" : \"default\"");

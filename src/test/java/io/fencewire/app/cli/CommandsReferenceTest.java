@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.NodeFlags;
+import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.OldSpellings;
 import io.fencewire.house.GeneratedPage;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class CommandsReferenceTest {
   }
 
   private String page() {
-    List<CommandSpec> commands = OldSpellings.shownCommands(program).stream()
+    List<CommandSpec> commands = CommandSuggester.commandsOf(program).stream()
         .sorted(Comparator.comparing(CommandSpec::name))
         .toList();
     StringBuilder page = new StringBuilder("## All commands\n\n| command | purpose |\n|---|---|\n");
@@ -99,7 +100,7 @@ class CommandsReferenceTest {
     page.append(
         "\n" + level + " " + command.qualifiedName().substring("fencewire ".length()) + "\n");
     description(command).forEach(paragraph -> page.append("\n" + paragraph + "\n"));
-    List<CommandSpec> inner = OldSpellings.shownCommands(command);
+    List<CommandSpec> inner = CommandSuggester.commandsOf(command);
     if (!inner.isEmpty()) {
       inner.stream()
           .sorted(Comparator.comparing(CommandSpec::name))

@@ -61,7 +61,7 @@ class InvitationInputTest {
   @ValueSource(
       strings = {
         "config list",
-        "config --verbose",
+        "config list --verbose",
         "config validate",
         "config explain network.invitation"
       })
@@ -95,7 +95,7 @@ class InvitationInputTest {
         "-conf CONF:folder",
         "-conf CONF:invitation,x{",
         "-conf {\"INV\":1}",
-        "config -conf CONF:name",
+        "config list -conf CONF:name",
         "config explain INV",
         "config INV",
         "help INV",
@@ -103,7 +103,8 @@ class InvitationInputTest {
         "publish --bootstrap INV a b",
         "subscribe a --data INV",
         "receive --invitation INV",
-        "replay INV",
+        "flight show INV",
+        "INV status",
         "request INV a b",
         "request --invitaton=INV a b",
         "request --topic a --bootstrap INV b",
@@ -202,7 +203,7 @@ class InvitationInputTest {
   @Test
   void thePrintedMaskIsRefusedWithTheCause() {
     assertThat(CommandRun.of(Map.of(), "-conf", conf("invitation", "***")).err())
-        .contains("the mask that 'fencewire config' prints");
+        .contains("the mask that 'fencewire config list' prints");
   }
 
   @Test

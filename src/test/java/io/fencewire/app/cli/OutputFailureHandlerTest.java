@@ -9,12 +9,15 @@ import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +50,7 @@ class OutputFailureHandlerTest {
   @ParameterizedTest
   @CsvSource({
     "subscribe a --admin {admin}, 0",
-    "config, 0",
+    "config list, 0",
     "devnet --nodes 2 --for 1h --admin off, 141"
   })
   void aClosedPipeEndsACommandQuietly(String line, int code) throws Exception {
@@ -55,6 +58,21 @@ class OutputFailureHandlerTest {
     command.getInputStream().close();
 
     assertThat(errors(command, code)).doesNotContain("fencewire:", "Exception");
+  }
+
+  /** Each visit prints a line when its handshake times out. The whole crawl would end with 1. */
+  @Test
+  void aClosedPipeEndsACrawl() throws Exception {
+    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Process command = start(
+          "peer crawl --json --at-once 1 127.0.0.1:" + one.getLocalPort() + " 127.0.0.1:"
+              + other.getLocalPort(),
+          Redirect.PIPE);
+      command.getInputStream().close();
+
+      assertThat(errors(command, 0)).contains("1 known and not visited");
+    }
   }
 
   @ParameterizedTest

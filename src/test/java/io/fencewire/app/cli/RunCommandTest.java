@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,14 +108,16 @@ class RunCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"run, FENCEWIRE_KEY, fencewire.key", "config, FENCEWIRE_DATA, ."})
+  @CsvSource({"run, FENCEWIRE_KEY, fencewire.key", "config list, FENCEWIRE_DATA, ."})
   void theDataFlagDoesNotOpenAConfiguredMember(String command, String variable, String file)
       throws IOException {
     Files.createDirectory(folder.resolve("fencewire.key.network"));
     Path other = folder.resolve("other");
 
     CommandRun run = CommandRun.of(
-        Map.of(variable, folder.resolve(file).toString()), command, "--data=" + other);
+        Map.of(variable, folder.resolve(file).toString()),
+        Stream.concat(Stream.of(command.split(" ")), Stream.of("--data=" + other))
+            .toArray(String[]::new));
 
     assertThat(run.err()).contains("--data", "a member of a private network");
     assertThat(run.code()).isEqualTo(2);
