@@ -49,9 +49,7 @@ final class ArgumentConverters {
             NetworkProfile.class,
             or(
                 "is not a network protocol; one of " + Arrays.toString(networks) + " is expected",
-                text -> text.equals(NetworkProfile.FENCEWIRE.oldName())
-                    ? NetworkProfile.FENCEWIRE
-                    : constant(networks, text)))
+                text -> constant(networks, text)))
         .registerConverter(DialTarget.class, ArgumentConverters::target)
         .registerConverter(Invitation.class, ArgumentConverters::invitation);
   }

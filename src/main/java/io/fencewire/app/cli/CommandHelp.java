@@ -1,7 +1,5 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.app.launcher.OldSpellings;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -148,13 +146,7 @@ final class CommandHelp {
         .abbreviateSynopsis(true)
         .sectionMap()
         .put(UsageMessageSpec.SECTION_KEY_FOOTER, help -> help.footer() + examples(help));
-    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, CommandHelp::options);
     command.getSubcommands().values().forEach(CommandHelp::addExamples);
-  }
-
-  private static String options(Help help) {
-    return help.optionListExcludingGroups(
-        new ArrayList<>(OldSpellings.shownOptions(help.commandSpec())));
   }
 
   /** The examples of a command, with those of its subcommands. */

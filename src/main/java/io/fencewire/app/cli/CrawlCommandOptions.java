@@ -63,7 +63,7 @@ final class CrawlCommandOptions extends DialMixin {
   private @Nullable Transport transport;
 
   @Option(
-      names = {"--key-file", "--key"},
+      names = "--key-file",
       paramLabel = "FILE",
       description = "The crawler's key file. Default: a temporary key.")
   private @Nullable Path key;

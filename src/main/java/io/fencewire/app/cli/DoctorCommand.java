@@ -62,7 +62,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private boolean offline;
 
   @Option(
-      names = {"--owner", "--folder"},
+      names = "--owner",
       paramLabel = "DIR",
       description =
           "Also check the owner's directory. Without an option that names a node, check only that.")

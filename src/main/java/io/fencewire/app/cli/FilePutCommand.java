@@ -44,7 +44,7 @@ final class FilePutCommand implements Callable<Integer> {
   private @Nullable String name;
 
   @Option(
-      names = {"--message-key", "--key"},
+      names = "--message-key",
       paramLabel = "KEY",
       description = "The entity within the topic that the file is about.")
   private @Nullable String key;

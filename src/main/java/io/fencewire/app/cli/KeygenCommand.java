@@ -35,7 +35,7 @@ public final class KeygenCommand implements Callable<Integer> {
   @Option(
       names = "--network",
       paramLabel = "PROTOCOL",
-      defaultValue = "private", // as released: the old name of fencewire
+      defaultValue = "fencewire",
       description = "The network.protocol that the key is for. An Aleo protocol generates the key "
           + "of a new Aleo account.")
   private NetworkProfile network = NetworkProfile.FENCEWIRE;

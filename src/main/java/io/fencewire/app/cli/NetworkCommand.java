@@ -54,7 +54,7 @@ public final class NetworkCommand {
                   "In place of --bootstrap: the members have no hub and no fixed address, and find each other on one LAN.")
           boolean lan,
       @Option(
-              names = {"--owner", "--folder"},
+              names = "--owner",
               paramLabel = "DIR",
               description = "The directory to create. Default: ./NAME.")
           @Nullable

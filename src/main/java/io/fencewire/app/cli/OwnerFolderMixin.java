@@ -30,7 +30,7 @@ class OwnerFolderMixin {
   private @Nullable CommandSpec spec;
 
   @Option(
-      names = {"--owner", "--folder"},
+      names = "--owner",
       paramLabel = "DIR",
       description =
           "The owner's directory. Default: the current directory if it has owner.key, else its only subdirectory that has one.")

@@ -65,7 +65,7 @@ public final class PublishCommand implements Callable<Integer> {
   private final CopiesMixin copies = new CopiesMixin();
 
   @Option(
-      names = {"--message-key", "--key"},
+      names = "--message-key",
       paramLabel = "KEY",
       description = "The entity within the topic that the message is about.")
   private @Nullable String key;

@@ -132,7 +132,7 @@ public final class RequestCommand implements Callable<Integer> {
   private boolean lan;
 
   @Option(
-      names = {"--key-file", "--key"},
+      names = "--key-file",
       paramLabel = "FILE",
       description =
           "A key file from 'fencewire keygen', so that the temporary node has the same identity each time. Default: a temporary key.")

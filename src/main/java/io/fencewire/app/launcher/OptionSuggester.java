@@ -39,7 +39,7 @@ public final class OptionSuggester {
   /** A suffix for an error, such as {@code " (did you mean '--conf'?)"}. Empty if no option is near. */
   public static String hint(String typed, CommandSpec command) {
     String word = letters(typed.split("=", 2)[0]);
-    return OldSpellings.shownOptions(command).stream()
+    return command.options().stream()
         .map(OptionSpec::longestName)
         .filter(name -> typed.startsWith("-") && isNear(word, letters(name)))
         .min(Comparator.comparingInt(name -> CommandSuggester.edits(word, letters(name))))

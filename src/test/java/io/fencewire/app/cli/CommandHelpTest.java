@@ -2,13 +2,14 @@ package io.fencewire.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.CommandSuggester;
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +121,20 @@ class CommandHelpTest {
         "config --validate               | Unknown option: '--validate'",
         "config --explain peers.inbound  | Unknown option",
         "config --new-names              | Unknown option: '--new-names'",
+        "member list --folder DIR        | (did you mean '--owner'?)",
+        "doctor --folder DIR             | (did you mean '--owner'?)",
+        "network create shops --lan --folder DIR | (did you mean '--owner'?)",
+        "publish news --key              | Unknown option: '--key'",
+        "publish --key a                 | Unknown option: '--key'",
+        "publish news --key=a            | Unknown option: '--key=a'",
+        "publish news hello --key a      | '--key'",
+        "file put firmware DIR --key a   | '--key'",
+        "request --peer anna --key DIR   | Unknown option: '--key'",
+        "request --topic stock --key=a   | Unknown option: '--key=a'",
+        "peer crawl 127.0.0.1:1 --key DIR | '--key'",
+        "keygen --network private --out DIR | 'private' is not a network protocol; one of [fencewire, ",
       })
+  @Tag("slow")
   void aSpellingOfAnEarlierReleaseIsUnknown(String line, String error, @TempDir Path folder) {
     String[] args = Stream.of(line.split(" +"))
         .map(word -> word.equals("DIR") ? folder.resolve("node").toString() : word)

@@ -1,9 +1,8 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.NodeFlags;
-import io.fencewire.app.launcher.CommandSuggester;
-import io.fencewire.app.launcher.OldSpellings;
 import io.fencewire.house.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +66,7 @@ class CommandsReferenceTest {
     for (String word : path.split(" ", -1)) {
       command = Objects.requireNonNull(command.subcommands().get(word)).getCommandSpec();
     }
-    List<OptionSpec> all = OldSpellings.shownOptions(command);
+    List<OptionSpec> all = command.options();
     return new SharedOptions(
         title,
         Stream.of(names)
@@ -108,7 +107,7 @@ class CommandsReferenceTest {
       return;
     }
     page.append("\n```\n" + synopsis(command) + "\n```\n");
-    List<OptionSpec> own = new ArrayList<>(OldSpellings.shownOptions(command));
+    List<OptionSpec> own = new ArrayList<>(command.options());
     own.removeIf(option -> option.usageHelp() || option.versionHelp());
     List<String> links = new ArrayList<>();
     for (SharedOptions group : shared) {
@@ -147,7 +146,7 @@ class CommandsReferenceTest {
               String label = one.paramLabel() + (one.arity().max() > 1 ? "..." : "");
               return one.arity().min() == 0 ? "[" + label + "]" : label;
             }),
-            OldSpellings.shownOptions(command).stream()
+            command.options().stream()
                 .filter(OptionSpec::required)
                 .map(one -> one.longestName() + " " + one.paramLabel()),
             Stream.of("[OPTIONS]"))
