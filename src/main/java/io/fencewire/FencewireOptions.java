@@ -50,7 +50,7 @@ public final class FencewireOptions {
     keys = new JsonObject()
         .put("node", drawn)
         .put("listen", new JsonObject().put("port", 0))
-        .put("peers", new JsonObject().put("book", "")); // the old name: toJson is released
+        .put("peers", new JsonObject().put("addressBook", ""));
     settings = NodeSettings.read(keys);
   }
 
@@ -211,7 +211,7 @@ public final class FencewireOptions {
 
   /**
    * Returns the keys that were set, as a JSON configuration. If no name was set, it has the name
-   * that the first node gets. A renamed key has the name by which it was last set.
+   * that the first node gets.
    */
   public JsonObject toJson() {
     // Two defaults of an embedded node give way: a hub needs its known port, and a data directory
@@ -225,7 +225,7 @@ public final class FencewireOptions {
     if (!isBookSet
         && settings.isSet("data")
         && json.getValue("peers") instanceof JsonObject peers) {
-      peers.putNull("book");
+      peers.putNull("addressBook");
     }
     return json;
   }
@@ -235,11 +235,11 @@ public final class FencewireOptions {
   }
 
   private void take(JsonObject overrides) {
-    JsonObject wished = NodeSettings.merge(keys, overrides);
+    JsonObject wished = keys.copy().mergeIn(overrides, true);
     settings = NodeSettings.read(wished);
     keys = wished;
-    isBookSet |= overrides.getValue("peers") instanceof JsonObject peers
-        && (peers.containsKey("addressBook") || peers.containsKey("book"));
+    isBookSet |=
+        overrides.getValue("peers") instanceof JsonObject peers && peers.containsKey("addressBook");
     isPortSet |=
         overrides.getValue("listen") instanceof JsonObject listen && listen.containsKey("port");
   }

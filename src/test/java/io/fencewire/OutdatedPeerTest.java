@@ -114,7 +114,7 @@ class OutdatedPeerTest {
           .setName("old")
           .setBootstrap(nodes.hub.address())
           .set("peers.inbound", 0)
-          .set("peers.dialled", 1)
+          .set("peers.outbound", 1)
           .forNode();
       PeerId old = RawPeer.identity(10).peerId();
       await(nodes.vertx.deployVerticle(new NodeVerticle(options, RawPeer.identity(10))));

@@ -43,9 +43,4 @@ public enum NetworkProfile {
   public String toString() {
     return EnumNames.of(this).replace('_', '-');
   }
-
-  /** Its value under the old name of the key. Flags accept that too. */
-  public String oldName() {
-    return isAleo() ? toString() : "private";
-  }
 }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Parsing is strict. An unknown key, a wrong type or a value out of range throws an {@link
  * IllegalArgumentException} that names the key (or environment variable), the value and the
- * expected form. A source may use either name of a renamed key, or both with equal values.
+ * expected form. For a renamed key, it names the new one.
  */
 public final class NodeSettings {
   /** The origin of a value that was not given. */
@@ -51,16 +50,11 @@ public final class NodeSettings {
   /**
    * A value as the user wrote it.
    *
-   * @param key the key, under the name that was used
    * @param variable where it came from; null for the configuration
    */
   private record Input(OptionKey<?> key, @Nullable String variable, Object raw) {
     String label() {
       return variable == null ? key.name() : variable;
-    }
-
-    boolean hasSourceOf(Input other) {
-      return (variable == null) == (other.variable == null);
     }
   }
 
@@ -80,35 +74,12 @@ public final class NodeSettings {
 
   /** Reads a configuration and an environment; where both name a key, the environment wins. */
   public static NodeSettings read(JsonObject json, Map<String, String> environment) {
+    RenamedKeys.refuse(json, environment);
     NodeSettings settings = new NodeSettings();
     settings.take(json, "");
     new TreeMap<>(environment).forEach(settings::takeVariable);
     OptionKeys.all().forEach(settings::get);
     return settings;
-  }
-
-  /** A copy of a configuration in which these overrides win, whichever name of a key each uses. */
-  public static JsonObject merge(JsonObject base, JsonObject overrides) {
-    JsonObject merged = base.copy();
-    for (OptionKey<?> key : OptionKeys.all()) {
-      if (KeyAliases.isRenamed(key)) {
-        String old = KeyAliases.old(key).name();
-        if (sets(overrides, old)) {
-          group(merged, key.name()).remove(field(key.name()));
-        }
-        if (sets(overrides, key.name())) {
-          group(merged, old).remove(field(old));
-        }
-      }
-    }
-    return merged.mergeIn(overrides, true);
-  }
-
-  /** Whether it has this key, or resets the key's group with a null. */
-  private static boolean sets(JsonObject json, String name) {
-    String top = name.split("\\.")[0];
-    return group(json, name).containsKey(field(name))
-        || (json.containsKey(top) && json.getValue(top) == null);
   }
 
   /** The object that holds this key's field, or an empty one. */
@@ -162,7 +133,7 @@ public final class NodeSettings {
 
   /** The value of the key of this name, as a configuration has it. A secret is masked. */
   public String text(String name) {
-    return String.valueOf(shown(keys(name).orElseThrow(), Names.NEW));
+    return String.valueOf(shown(keys(name).orElseThrow()));
   }
 
   /** Whether the key of this name is set, and not to an empty text. */
@@ -171,13 +142,13 @@ public final class NodeSettings {
     return input != null && !"".equals(input.raw);
   }
 
-  /** Like {@link #toJson(Names)}, without the unset timeouts that follow the link: a saved value would fix them. */
-  public JsonObject toSavedJson(Names names) {
-    JsonObject json = toJson(names);
+  /** Like {@link #toJson()}, without the unset timeouts that follow the link: a saved value would fix them. */
+  public JsonObject toSavedJson() {
+    JsonObject json = toJson();
     Stream.of(Time.HANDSHAKE, Time.PROBE, Time.STALL)
         .map(OptionKeys::of)
         .filter(key -> !isGiven(key))
-        .map(key -> names.of(key).name())
+        .map(OptionKey::name)
         .forEach(name -> group(json, name).remove(field(name)));
     return json;
   }
@@ -274,31 +245,14 @@ public final class NodeSettings {
     return given.containsKey(key.name());
   }
 
-  /** Which name of a renamed key is printed. */
-  public enum Names {
-    /** The one that scripts for the first three releases parse. */
-    OLD,
-    /** The one in the manual. */
-    NEW;
-
-    private <T> OptionKey<T> of(OptionKey<T> key) {
-      return this == OLD ? KeyAliases.old(key) : key;
-    }
-  }
-
-  /** All values under their old names, with secrets masked. */
-  public JsonObject toJson() {
-    return toJson(Names.OLD);
-  }
-
   /** All values, with secrets masked. */
-  public JsonObject toJson(Names names) {
-    return toJson(names, key -> shown(key, names));
+  public JsonObject toJson() {
+    return toJson(this::shown);
   }
 
   /** All values but the timeouts that follow the link, so that reading them gives these settings. */
   public JsonObject toConfiguration() {
-    JsonObject json = toJson(Names.NEW, key -> written(key, Names.NEW));
+    JsonObject json = toJson(this::written);
     OptionKeys.SERVER_TIMES.stream()
         .filter(key -> !isGiven(key))
         .forEach(key -> group(json, key.name()).remove(field(key.name())));
@@ -306,10 +260,8 @@ public final class NodeSettings {
   }
 
   /** All values, each with where it came from. */
-  public JsonObject toJsonWithOrigins(Names names) {
-    return toJson(
-        names,
-        key -> new JsonObject().put("value", shown(key, names)).put("from", origin(key.name())));
+  public JsonObject toJsonWithOrigins() {
+    return toJson(key -> new JsonObject().put("value", shown(key)).put("from", origin(key.name())));
   }
 
   /**
@@ -319,42 +271,30 @@ public final class NodeSettings {
    */
   public String explain(String name) {
     OptionKey<?> key = keys(name).orElseThrow(() -> {
+      Optional<String> renamed = RenamedKeys.newName(name);
+      if (renamed.isPresent()) {
+        return wrong(name, null, "this key is now " + renamed.get());
+      }
       String group =
           isGroup(name + ".") ? name + "." : name.substring(0, name.lastIndexOf('.') + 1);
       return wrong(
           name,
           null,
-          "there is no such key; known are " + (fields(group).isEmpty() ? "" : group)
-              + known(group));
+          "there is no such key; known are "
+              + (isGroup(group) ? group + fields(group) : fields("")));
     });
-    Names names = key.name().equals(name) ? Names.NEW : Names.OLD;
-    OptionKey<?> asked = names.of(key);
-    String text = String.join(
+    return String.join(
         System.lineSeparator(),
         name + ": " + key.meaning().replace("`", ""),
-        "  takes     " + asked.kind().form(),
-        "  default   " + (asked.standard().isEmpty() ? "\"\"" : asked.standard()),
-        "  variable  " + asked.variable(),
-        "  here      " + shown(key, names) + ", from " + origin(key.name()));
-    return names == Names.NEW ? text : text + System.lineSeparator() + "  new name  " + key.name();
+        "  takes     " + key.kind().form(),
+        "  default   " + (key.standard().isEmpty() ? "\"\"" : key.standard()),
+        "  variable  " + key.variable(),
+        "  here      " + shown(key) + ", from " + origin(key.name()));
   }
 
-  /** The key that has this name, or had it. */
+  /** The key of this name. */
   private static Optional<OptionKey<?>> keys(String name) {
-    return OptionKeys.all().stream()
-        .filter(key -> key.name().equals(name) || KeyAliases.old(key).name().equals(name))
-        .findAny();
-  }
-
-  /** Replaces the value of an earlier source. Within one source, a key's two names must agree. */
-  private void put(OptionKey<?> key, Input input) {
-    Input other = given.put(key.name(), input);
-    if (other != null && other.hasSourceOf(input) && !parse(other).equals(parse(input))) {
-      throw wrong(
-          input.label(),
-          input.raw,
-          other.label() + " is another name of this key, and has a different value; set only one");
-    }
+    return OptionKeys.all().stream().filter(key -> key.name().equals(name)).findAny();
   }
 
   private void take(JsonObject json, String group) {
@@ -363,13 +303,12 @@ public final class NodeSettings {
       Object value = json.getValue(field);
       if (!field.contains(".") && keys(path).isPresent()) {
         if (value != null) {
-          OptionKey<?> key = keys(path).orElseThrow();
-          put(key, new Input(key.name().equals(path) ? key : KeyAliases.old(key), null, value));
+          given.put(path, new Input(keys(path).orElseThrow(), null, value));
         }
       } else if (keys(path).isPresent()) {
         throw wrong(path, value, nested(field) + " would be right");
       } else if (!isGroup(path + ".") || field.contains(".")) {
-        throw wrong(path, value, "there is no such key; known are " + known(group));
+        throw wrong(path, value, "there is no such key; known are " + fields(group));
       } else if (value instanceof JsonObject object) {
         take(object, path + ".");
       } else if (value != null) {
@@ -390,8 +329,7 @@ public final class NodeSettings {
       return;
     }
     OptionKey<?> key = OptionKeys.all().stream()
-        .filter(candidate -> candidate.variable().equals(variable)
-            || KeyAliases.old(candidate).variable().equals(variable))
+        .filter(candidate -> candidate.variable().equals(variable))
         .findAny()
         .orElseThrow(() ->
             wrong(variable, text, "there is no key of this name" + similarVariable(variable)));
@@ -406,9 +344,7 @@ public final class NodeSettings {
     if (isInvitation(key) && text.isBlank()) {
       throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
     }
-    put(
-        key,
-        new Input(key.variable().equals(variable) ? key : KeyAliases.old(key), variable, text));
+    given.put(key.name(), new Input(key, variable, text));
   }
 
   /** Names the variable that differs only in its underscores, if there is one. */
@@ -464,14 +400,14 @@ public final class NodeSettings {
     return wrong(key, Objects.requireNonNull(given.get(key.name())).raw, right);
   }
 
-  private Object shown(OptionKey<?> key, Names names) {
+  private Object shown(OptionKey<?> key) {
     return (isSecret(key) || ProxyKeys.isSecret(key)) && !"".equals(get(key))
         ? InvitationMasker.MASK
-        : written(key, names);
+        : written(key);
   }
 
-  private <T> Object written(OptionKey<T> key, Names names) {
-    return names.of(key).kind().write().apply(get(key));
+  private <T> Object written(OptionKey<T> key) {
+    return key.kind().write().apply(get(key));
   }
 
   private String origin(String name) {
@@ -481,11 +417,11 @@ public final class NodeSettings {
         : Objects.requireNonNullElse(input.variable, CONFIGURATION);
   }
 
-  private static JsonObject toJson(Names names, Function<OptionKey<?>, Object> entry) {
+  private static JsonObject toJson(Function<OptionKey<?>, Object> entry) {
     JsonObject json = new JsonObject();
     for (OptionKey<?> key : OptionKeys.all()) {
       JsonObject group = json;
-      String[] path = names.of(key).name().split("\\.");
+      String[] path = key.name().split("\\.");
       for (int i = 0; i < path.length - 1; i++) {
         JsonObject inner = group.getJsonObject(path[i], new JsonObject());
         group.put(path[i], inner);
@@ -497,19 +433,7 @@ public final class NodeSettings {
   }
 
   private static boolean isGroup(String group) {
-    return !known(group).isEmpty();
-  }
-
-  /** A group's fields, and the new names of the keys that have left it. */
-  private static Set<String> known(String group) {
-    Set<String> names = new LinkedHashSet<>(fields(group));
-    OptionKeys.all().stream()
-        .filter(
-            key -> KeyAliases.old(key).name().startsWith(group) && !key.name().startsWith(group))
-        .map(OptionKey::name)
-        .sorted()
-        .forEach(names::add);
-    return names;
+    return !fields(group).isEmpty();
   }
 
   /** The names of a group's keys and subgroups. */

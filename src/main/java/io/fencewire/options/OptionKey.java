@@ -34,6 +34,11 @@ record OptionKey<T>(
 
   /** The environment variable that stands for it, such as {@code FENCEWIRE_PEERS_INBOUND}. */
   String variable() {
+    return variable(name);
+  }
+
+  /** The environment variable for the key of this name. */
+  static String variable(String name) {
     String words = name.replaceAll("([a-z])([A-Z])", "$1_$2").replace('.', '_');
     return VARIABLES + words.toUpperCase(Locale.ROOT);
   }

@@ -89,7 +89,8 @@ record OptionType<T>(
   static OptionType<String> secret(String form, UnaryOperator<String> normalizer) {
     return asGiven(form, text -> {
       if (text.equals(InvitationMasker.MASK)) {
-        throw new WrongItem("this is the mask that 'fencewire config list' prints in its place", null);
+        throw new WrongItem(
+            "this is the mask that 'fencewire config list' prints in its place", null);
       }
       try {
         return text.isEmpty() ? text : normalizer.apply(text);
@@ -122,14 +123,9 @@ record OptionType<T>(
 
   /** An enum constant, by its lower-case name. */
   static <E extends Enum<E>> OptionType<E> choice(Class<E> type) {
-    return choice(type, OptionType::word);
-  }
-
-  /** An enum constant, by the name that this function gives it. */
-  static <E extends Enum<E>> OptionType<E> choice(Class<E> type, Function<E, String> name) {
     Map<String, E> words = new LinkedHashMap<>();
     for (E constant : type.getEnumConstants()) {
-      words.put(name.apply(constant), constant);
+      words.put(word(constant), constant);
     }
     return ofText(
         "one of " + words.keySet(),
@@ -140,7 +136,7 @@ record OptionType<T>(
           }
           return constant;
         },
-        name::apply);
+        OptionType::word);
   }
 
   /** One or more distinct enum constants, by name. */

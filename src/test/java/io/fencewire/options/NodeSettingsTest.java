@@ -17,15 +17,15 @@ class NodeSettingsTest {
   @Test
   void theEnvironmentWinsOverTheConfiguration() {
     NodeSettings settings = NodeSettings.read(
-        new JsonObject().put("peers", new JsonObject().put("inbound", 30).put("dialled", 2)),
+        new JsonObject().put("peers", new JsonObject().put("inbound", 30).put("outbound", 2)),
         Map.of("FENCEWIRE_PEERS_INBOUND", "40", "HOME", "/"));
 
     assertThat(settings.get(OptionKeys.PEERS_INBOUND)).isEqualTo(40);
     assertThat(settings.get(OptionKeys.PEERS_OUTBOUND)).isEqualTo(2);
-    JsonObject peers = settings.toJsonWithOrigins(NodeSettings.Names.OLD).getJsonObject("peers");
+    JsonObject peers = settings.toJsonWithOrigins().getJsonObject("peers");
     assertThat(peers.getJsonObject("inbound").getString("from"))
         .isEqualTo("FENCEWIRE_PEERS_INBOUND");
-    assertThat(peers.getJsonObject("dialled").getString("from")).isEqualTo("configuration");
+    assertThat(peers.getJsonObject("outbound").getString("from")).isEqualTo("configuration");
     assertThat(peers.getJsonObject("admit").getString("from")).isEqualTo("default");
   }
 
@@ -109,11 +109,11 @@ class NodeSettingsTest {
   @Test
   void whatIsPrintedIsReadAsTheSameSettings() {
     JsonObject printed = NodeSettings.read(new JsonObject(
-            "{'peers':{'inbound':7,'trusted':['[::1]:5']},'server':{'stall':'90s','queue':'1000B'}}"
+            "{'peers':{'inbound':7,'trusted':['[::1]:5']},'server':{'writeTimeout':'90s','queue':'1000B'}}"
                 .replace('\'', '"')))
         .toJson();
 
-    assertThat(printed.getJsonObject("server").getString("stall")).isEqualTo("90s");
+    assertThat(printed.getJsonObject("server").getString("writeTimeout")).isEqualTo("90s");
     assertThat(printed.getJsonObject("server").getString("queue")).isEqualTo("1000B");
     assertThat(NodeSettings.read(printed).toJson()).isEqualTo(printed);
     assertThat(NodeOptions.fromJson(printed)).isEqualTo(NodeOptions.of(NodeSettings.read(printed)));
@@ -121,7 +121,7 @@ class NodeSettingsTest {
 
   @Test
   void aKeyIsExplainedWithItsRangeHere() {
-    NodeSettings settings = NodeSettings.read(new JsonObject("{\"peers\":{\"dialled\":5}}"));
+    NodeSettings settings = NodeSettings.read(new JsonObject("{\"peers\":{\"outbound\":5}}"));
 
     assertThat(settings.explain("peers.outbound").lines())
         .containsExactly(

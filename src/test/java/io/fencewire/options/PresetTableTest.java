@@ -26,7 +26,7 @@ class PresetTableTest {
   }
 
   private static Map<String, String> chosenBy(String source, NodeSettings all) {
-    JsonObject origins = all.toJsonWithOrigins(NodeSettings.Names.NEW);
+    JsonObject origins = all.toJsonWithOrigins();
     Map<String, String> chosen = new TreeMap<>();
     for (OptionKey<?> key : OptionKeys.all()) {
       if (source.equals(

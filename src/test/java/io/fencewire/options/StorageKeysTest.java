@@ -102,7 +102,7 @@ class StorageKeysTest {
             "gossip.retention",
             json("[{'topic': 'a', 'keep': '1MiB'}, {'topic': 'ab*', 'keep': '1MiB', 'keepFor': ''},"
                 + " {'topic': 'ac', 'keep': '1MiB', 'keepFor': '2h'}]"))
-        .toJson(NodeSettings.Names.NEW);
+        .toJson();
     file.getJsonObject("storage").put("maxAge", "1h");
     JournalOptions options = NodeOptions.fromJson(file).journal();
 

@@ -1,6 +1,7 @@
 package io.fencewire.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIllegalArgumentException;
 
 import io.fencewire.Preset;
 import io.fencewire.options.NodeOptions;
@@ -8,6 +9,8 @@ import io.fencewire.options.NodeSettings;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
@@ -15,12 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configurations and environments that were written for the release still mean the same. */
+/** Configurations and environments that were written for the release still mean the same. Older ones are told what to rename. */
 class ConfigurationTest {
   private static final JsonObject ALEO =
       new JsonObject().put("network", new JsonObject().put("protocol", "aleo-mainnet"));
@@ -28,8 +32,8 @@ class ConfigurationTest {
   @Test
   void everyKeyHasItsNameItsVariableAndItsDefault() throws Exception {
     NodeSettings settings = NodeSettings.read(new JsonObject());
-    Map<String, Object> defaults = values(settings.toJson(NodeSettings.Names.NEW));
-    Map<String, Object> inAleo = values(NodeSettings.read(ALEO).toJson(NodeSettings.Names.NEW));
+    Map<String, Object> defaults = values(settings.toJson());
+    Map<String, Object> inAleo = values(NodeSettings.read(ALEO).toJson());
     Set<String> now = new TreeSet<>();
     defaults.forEach((key, value) -> {
       now.add(key + " = " + Json.encode(value));
@@ -71,8 +75,8 @@ class ConfigurationTest {
 
   /** The values that the second configuration has, and the first has not. */
   private static List<String> changes(JsonObject before, JsonObject after) {
-    Map<String, Object> earlier = values(NodeSettings.read(before).toJson(NodeSettings.Names.NEW));
-    return values(NodeSettings.read(after).toJson(NodeSettings.Names.NEW)).entrySet().stream()
+    Map<String, Object> earlier = values(NodeSettings.read(before).toJson());
+    return values(NodeSettings.read(after).toJson()).entrySet().stream()
         .filter(key -> !key.getValue().equals(earlier.get(key.getKey())))
         .map(key -> key.getKey() + " = " + Json.encode(key.getValue()))
         .toList();
@@ -126,8 +130,8 @@ class ConfigurationTest {
         "fourth/configuration.json",
         "fifth/configuration.json"
       })
-  void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
-    JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));
+  void anOldFileMeansTheSameAfterTheChangesThatItsErrorNames(String name) throws Exception {
+    JsonObject file = renamed(name);
     NodeSettings settings = NodeSettings.read(file);
     Map<String, String> variables = new TreeMap<>();
     values(file)
@@ -145,8 +149,7 @@ class ConfigurationTest {
 
   @Test
   void aNodeIsToldWhatTheFileSays() throws Exception {
-    NodeOptions options = NodeOptions.fromJson(
-        new JsonObject(Files.readString(FilesTest.FOLDER.resolve("configuration.json"))));
+    NodeOptions options = NodeOptions.fromJson(renamed("configuration.json"));
 
     assertThat(options.node()).isEqualTo("stall-7");
     assertThat(options.server().listen()).hasToString("127.0.0.1:24290");
@@ -159,6 +162,31 @@ class ConfigurationTest {
         .extracting(String::valueOf)
         .contains("2e8e35145a14664482871449b32dd2bb23e2d86e8194b1127bc51dc48a84285a"
             + "@127.0.0.1:24292");
+  }
+
+  /** A sample with old keys, changed as the one error that refuses it says. */
+  private static JsonObject renamed(String sample) throws IOException {
+    JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(sample)));
+    Map<String, Object> values = values(file);
+    String error = catchIllegalArgumentException(() -> NodeSettings.read(file)).getMessage();
+    assertThat(error).contains("peers.book is now peers.addressBook", "roles is now components");
+    Pattern.compile("([\\w.]+)(?: = \\w+)? is now ([\\w.]+)(?: = (\\w+))?")
+        .matcher(error)
+        .results()
+        .forEach(change -> {
+          Object value = values.remove(change.group(1));
+          values.put(
+              change.group(2),
+              switch (change.group(3)) {
+                case null -> value;
+                case "true", "false" -> Boolean.valueOf(change.group(3));
+                default -> change.group(3);
+              });
+        });
+    JsonObject json = new JsonObject();
+    values.forEach(
+        (key, value) -> JsonPointer.from("/" + key.replace('.', '/')).writeJson(json, value, true));
+    return json;
   }
 
   /** As the program explains it to people. */

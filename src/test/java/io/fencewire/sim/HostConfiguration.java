@@ -43,7 +43,7 @@ final class HostConfiguration {
     for (int level = names.length - 1; level >= 0; level--) {
       nested = JsonObject.of(names[level], nested);
     }
-    keys = NodeSettings.merge(keys, (JsonObject) nested);
+    keys = keys.copy().mergeIn((JsonObject) nested, true);
     return this;
   }
 

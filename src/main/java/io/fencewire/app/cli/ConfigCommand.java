@@ -5,7 +5,6 @@ import io.fencewire.app.launcher.JsonArgument;
 import io.fencewire.app.launcher.NodeFlags;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
-import io.fencewire.options.NodeSettings.Names;
 import io.fencewire.server.ListedPeers;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -24,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire config}: prints, explains and validates the effective configuration. */
 @Command(
     name = "config",
-    description = "Prints, explains and validates the effective configuration: the file, overridden by FENCEWIRE_ environment variables and by flags.",
+    description =
+        "Prints, explains and validates the effective configuration: the file, overridden by FENCEWIRE_ environment variables and by flags.",
     mixinStandardHelpOptions = true)
 public final class ConfigCommand {
   private final Map<String, String> environment;
@@ -59,7 +59,7 @@ public final class ConfigCommand {
       @Option(names = "--verbose", description = "Print the source of each value.")
           boolean verbose) {
     NodeSettings settings = settings(source);
-    JsonObject json = verbose ? settings.toJsonWithOrigins(Names.NEW) : settings.toSavedJson(Names.NEW);
+    JsonObject json = verbose ? settings.toJsonWithOrigins() : settings.toSavedJson();
     line().getOut().println(json.encodePrettily());
   }
 

@@ -69,7 +69,8 @@ final class DevnetNode {
       String name, DevnetOptions options, boolean hidden, List<ListenAddress> bootstrap) {
     JsonObject peers = new JsonObject()
         .put("bootstrap", new JsonArray(bootstrap.stream().map(String::valueOf).toList()))
-        .put("addressBook", "");
+        .put("addressBook", "")
+        .put("rotationInterval", options.rotateEvery().toMillis() + "ms");
     if (options.isSmall()) {
       peers.put("outbound", DevnetOptions.SMALL_DIALLED);
     }
@@ -82,7 +83,6 @@ final class DevnetNode {
         .put("network", new JsonObject().put("name", NETWORK))
         .put("listen", new JsonObject().put("port", 0).put("transport", transport))
         .put("peers", peers)
-        .put("refresh", new JsonObject().put("interval", options.rotateEvery().toMillis() + "ms"))
         .put("server", new JsonObject().put("loops", options.loops())));
   }
 

@@ -172,6 +172,24 @@ class CommandParserTest {
   }
 
   @Test
+  void anOldKeyFailsTheStartBeforeAnyFileIsWritten(@TempDir Path empty) {
+    CommandRun run = CommandRun.of(
+        Map.of("FENCEWIRE_PEERS_DIALLED", "2"),
+        "run",
+        "--data",
+        empty.resolve("node").toString(),
+        "--conf",
+        "{\"gossip\":{\"keep\":\"2GiB\"}}");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err())
+        .contains(
+            "gossip.keep is now storage.maxBytes",
+            "FENCEWIRE_PEERS_DIALLED is now FENCEWIRE_PEERS_OUTBOUND");
+    assertThat(empty).isEmptyDirectory();
+  }
+
+  @Test
   void configPrintsWhatConfTakes() {
     assertThat(execute("config", "list", "-conf", "{\"peers\":{\"inbound\":7}}"))
         .isZero();
