@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,13 +68,30 @@ class TypedInputTest {
   }
 
   @Test
-  void whatAReleasedNodeWroteUnderATildeIsStillUsed(@TempDir Path folder) throws IOException {
-    Files.createDirectories(folder.resolve("~/m"));
+  void aPathThatExistsBelowADirectoryNamedTildeIsRefused(@TempDir Path folder) throws IOException {
+    Path literal = Files.createDirectories(folder.resolve("~/m"));
+    Path moved = Files.createDirectory(folder.resolve("home")).resolve("m");
     PathParser paths = new PathParser(folder, folder.resolve("home").toString());
 
-    assertThat(paths.parse("~/m")).isEqualTo(Path.of("~/m"));
-    assertThat(paths.warning("~/m").orElseThrow()).contains("exists and is used");
+    assertThatThrownBy(() -> paths.parse("~/m"))
+        .hasMessageStartingWith(literal + " exists")
+        .hasMessageContaining("move it to " + moved);
     assertThat(paths.parse("~/new")).isEqualTo(folder.resolve("home/new"));
+    assertThat(paths.parse(literal.toString())).isEqualTo(literal);
+
+    Files.createDirectory(moved);
+    assertThatThrownBy(() -> paths.parse("~/m")).hasMessageStartingWith(literal + " exists");
+    Files.delete(literal);
+    assertThat(paths.parse("~/m")).isEqualTo(moved);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS) // a link needs a privilege there
+  void aLinkNamedTildeMayLeadToTheHomeDirectory(@TempDir Path folder) throws IOException {
+    Path home = Files.createDirectories(folder.resolve("home/m")).getParent();
+    Files.createSymbolicLink(folder.resolve("~"), home);
+
+    assertThat(new PathParser(folder, home.toString()).parse("~/m")).isEqualTo(home.resolve("m"));
   }
 
   @Test

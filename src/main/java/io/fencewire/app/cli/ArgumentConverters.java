@@ -38,10 +38,7 @@ final class ArgumentConverters {
               QuantityParser.durationWarning(text).ifPresent(why -> warn(line, text, why));
               return duration;
             }))
-        .registerConverter(Path.class, text -> {
-          PathParser.local().warning(text).ifPresent(why -> warn(line, text, why));
-          return PathParser.local().parse(text);
-        })
+        .registerConverter(Path.class, text -> path(line, text))
         .registerConverter(
             Transport.class,
             or("is neither tls nor plain", text -> constant(Transport.values(), text)))
@@ -52,6 +49,15 @@ final class ArgumentConverters {
                 text -> constant(networks, text)))
         .registerConverter(DialTarget.class, ArgumentConverters::target)
         .registerConverter(Invitation.class, ArgumentConverters::invitation);
+  }
+
+  private static Path path(CommandLine line, String text) {
+    PathParser.local().warning(text).ifPresent(why -> warn(line, text, why));
+    try {
+      return PathParser.local().parse(text);
+    } catch (IllegalArgumentException wrong) {
+      throw new TypeConversionException(String.valueOf(wrong.getMessage()));
+    }
   }
 
   private static void warn(CommandLine line, String text, String why) {
