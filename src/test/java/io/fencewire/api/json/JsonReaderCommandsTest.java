@@ -93,12 +93,12 @@ class JsonReaderCommandsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-          continue | 'maxAttempts': 0                | maxAttempts | from 1
-          continue | 'timeout': '0ms'                | timeout     | 1 ms
-          continue | 'backoff': 5, 'maxBackoff': '2' | maxBackoff  | less than backoff
-          discard  | 'all': false                    | id          | either id
-          seek     | 'to': '2027-01-15T08:00'        | to          | with its zone
-          seek     | 'to': 'end'                     | ``          | no reader
+          startReader | 'maxAttempts': 0                | maxAttempts | from 1
+          startReader | 'timeout': '0ms'                | timeout     | 1 ms
+          startReader | 'backoff': 5, 'maxBackoff': '2' | maxBackoff  | less than backoff
+          discard     | 'all': false                    | id          | either id
+          seek        | 'to': '2027-01-15T08:00'        | to          | with its zone
+          seek        | 'to': 'end'                     | ``          | no reader
           """)
   void aWrongCommandNamesItsKey(String command, String fields, String key, String error) {
     JsonObject answer = ask(command, fields);
