@@ -283,8 +283,11 @@ public final class RequestCommand implements Callable<Integer> {
         "/request", noDeadline || withDeadline ? question.put("deadline", withDeadline) : question);
   }
 
-  /** A name may look like the first digits of an identity. Then the policy decides. */
+  /** A name may look like the first digits of an identity. Then the policy decides, which lists no enrolled name. */
   private static boolean isMember(AdminClient client, String who) throws IOException {
+    if (who.contains("/")) {
+      return true;
+    }
     return !MemberLookup.isIdentity(who)
         && client.get("/members").getJsonArray("members").stream()
             .anyMatch(member -> ((JsonObject) member)

@@ -128,6 +128,16 @@ class EnrollerCommandTest {
           .publish("orders/acme/oslo/1", Buffer.buffer("tea"), new PublishOptions()));
       fleet.untilListed("acme/oslo/1", row -> row.sinceLastMessage().isPresent());
 
+      await(device.network().handle("doors", request -> Future.succeededFuture(request.body())));
+      assertThat(out(run(
+              "request",
+              "--peer=acme/oslo/1",
+              "doors",
+              "open",
+              "--admin=" + port,
+              "--token-file=" + token)))
+          .isEqualTo("open");
+
       assertThat(run("doctor", "--admin", "" + port, "--token-file", token.toString())
               .out())
           .contains("has made 1 grants");
