@@ -525,11 +525,9 @@ final class BatchSender {
     return link.isToGateway() && (!known.hasOtherSource() || hasJustSwitched(now));
   }
 
-  /** A peer that is too slow to catch up skips ahead. A released one would never fetch the rest. */
+  /** A peer that is too slow to catch up skips ahead. */
   private boolean isRepairFirst(long now) {
-    return link.dependsOnRepair()
-        || now - link.liveAt() < RepairScheduler.SLOW_NANOS
-        || hasJustSwitched(now);
+    return now - link.liveAt() < RepairScheduler.SLOW_NANOS || hasJustSwitched(now);
   }
 
   private void announceInstead(CachedBatch entry, PeerLogState known, long now) {
@@ -566,7 +564,6 @@ final class BatchSender {
       window.sent(entry.position(), size, now);
     }
     link.stateOf(entry.log().id()).markSent(entry.number());
-    window.charge(entry.batch(), now);
     if (!link.isOurs()) {
       entry.markSent(now);
     }

@@ -145,8 +145,8 @@ final class GossipEngine {
         this::isAwaited,
         port.unverifiedBytesMax());
     this.sources = new SourceSelector(scheduler);
-    MissingBatchIndex missing = new MissingBatchIndex(
-        logs, cache, validation, wanted, options.prefersGateway(), this::neededFrom);
+    MissingBatchIndex missing =
+        new MissingBatchIndex(logs, cache, validation, options.prefersGateway(), this::neededFrom);
     this.repair = new RepairScheduler(missing, scheduler, counters);
     this.forwarder = new FetchedBatchForwarder(links, logs, cache, items, repair, wanted);
     this.singleCopies = new SingleCopyScheduler(scheduler.unfiltered(), cache);
@@ -510,7 +510,7 @@ final class GossipEngine {
   }
 
   /**
-   * Whether a closing node should wait for its peers. Peers of earlier releases acknowledge
+   * Whether a closing node should wait for its peers. Plain peers acknowledge
    * nothing, so for them it is enough that a server has the messages.
    */
   boolean hasUndelivered() {

@@ -54,7 +54,6 @@ final class GossipLink {
 
   private final @Nullable PeerConnection connection;
   private final @Nullable RoleInstance instance;
-  private final LinkFeatures features;
   private final String subnet;
   private final GossipPort port;
   private final BatchSender sender;
@@ -104,11 +103,10 @@ final class GossipLink {
     this.connection = connection;
     this.instance = instance;
     this.port = port;
-    this.features = LinkFeatures.of(connection);
     this.subnet = connection == null || connection.isRelayed() || !isInbound()
         ? ""
         : PeerOrigin.of(connection.address()).network();
-    this.window = new SendWindow(countsMessages());
+    this.window = new SendWindow();
     this.sender = new BatchSender(this, window, control, port, cache, counters);
   }
 
@@ -157,32 +155,17 @@ final class GossipLink {
 
   /** Whether the other end knows only transactions and solutions. */
   boolean isPlain() {
-    return !features.takesBatches();
+    return connection != null && !connection.traits().hasExtensions();
   }
 
-  /** Whether the other end's rate limit counts each message of a batch as a kibibyte. */
-  boolean countsMessages() {
-    return features.countsMessages();
-  }
-
-  /** Whether only live repair can fill the other end's gaps. A plain peer has no logs, so no gaps. */
-  boolean dependsOnRepair() {
-    return features.takesBatches() && !features.replicates();
-  }
-
-  /** Whether the other end understands topic filters. */
-  boolean takesFilters() {
-    return features.takesFilters();
-  }
-
-  /** Whether it is a peer that knows the rules between hubs and edge nodes. */
-  boolean knowsHubs() {
-    return !isOurs() && features.knowsHubs();
+  /** Whether it is a peer with extensions, and so neither a plain one nor another instance. */
+  boolean isFencewirePeer() {
+    return !isOurs() && !isPlain();
   }
 
   /** The same, if either end is an edge node. */
   boolean isEdgeLink(boolean isEdgeHere) {
-    return knowsHubs() && (isEdgeHere || filter != null);
+    return isFencewirePeer() && (isEdgeHere || filter != null);
   }
 
   /** The key that has signed the peer's certificate; null if it has none. */
@@ -258,9 +241,9 @@ final class GossipLink {
             || (TopicMessage.isInternal(topic) ? takesLookups : filter.matches(topic)));
   }
 
-  /** If this node is a hub, an edge peer that knows hubs gets its lookups as requests. */
+  /** If this node is a hub, an edge peer gets its lookups as requests. */
   void withholdLookups(boolean isHub) {
-    takesLookups = !isHub || !knowsHubs();
+    takesLookups = !isHub || !isFencewirePeer();
   }
 
   /** Whether it is a peer that forwards the batches of every topic. */
@@ -643,7 +626,7 @@ final class GossipLink {
 
   /** Whether the peer wrote this log, and may withhold from us what it has not announced. */
   boolean mayWithhold(LogId log) {
-    return isLive() && takesFilters() && log.author().equals(peer()) && mayHaveTo(log) > 0;
+    return isLive() && !isPlain() && log.author().equals(peer()) && mayHaveTo(log) > 0;
   }
 
   /** Reports consumed bytes, and sends the batches and control messages that are due. */
@@ -664,12 +647,7 @@ final class GossipLink {
   @Nullable
   Long deadline() {
     Long free = window.blockedUntil();
-    if (free != null) {
-      return free;
-    }
-    Long paced = window.pacedUntil();
-    Long announce = control.deadline();
-    return paced == null || (announce != null && announce - paced < 0) ? announce : paced;
+    return free != null ? free : control.deadline();
   }
 
   @Override

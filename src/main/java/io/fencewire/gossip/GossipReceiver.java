@@ -125,7 +125,7 @@ final class GossipReceiver {
     singleCopies.has(link, batch.log(), batch.number());
     if (!link.isOurs()
         && !wanted.isDevice(link)
-        && !wanted.has(batch.topic())) { // a released peer sends every topic
+        && !wanted.has(batch.topic())) { // it was sent before our filter arrived
       link.broughtUnwanted(batch);
       repair.skipped(link, batch.log(), now);
       sources.second(null, link, batch);
@@ -133,10 +133,6 @@ final class GossipReceiver {
     }
     if (needsFreshAge(link, batch, now)) {
       announced(link, LogRange.of(batch), true, now); // so it is requested
-      return;
-    }
-    if (isFarAhead(batch) && repair.defers(link, batch.log(), batch.number(), now)) {
-      link.brought(batch.log(), batch.number());
       return;
     }
     if (lacksRoom(link, batch)) {
@@ -183,17 +179,6 @@ final class GossipReceiver {
         && batch.messages().stream()
             .anyMatch(body ->
                 EnvelopeFormat.read(body.unwrap()).get(EnvelopeFormat.TIME_TO_LIVE) != null);
-  }
-
-  /** Whether this batch may move the window past batches that subscribers wait for. */
-  private boolean isFarAhead(Batch batch) {
-    LogState log = logs.get(batch.log());
-    long passed = batch.number() - LogState.LEAD_MAX;
-    return log != null
-        && !log.isMuted()
-        && batch.number() > log.seen()
-        && passed > log.settledFrom(batch.number())
-        && passed >= Math.max(repair.resumedAt(log.id()), missing.offset(log.id()));
   }
 
   /** Handles a new batch after its signature check. */
@@ -287,8 +272,7 @@ final class GossipReceiver {
       last = Math.min(last, pending - 1);
     }
     // These peers may have no other source, and after a Gone they wait only 5 s for our repair.
-    if (last >= range.from()
-        && (link.dependsOnRepair() || link.filter() != null || filters.servesFailover())) {
+    if (last >= range.from() && (link.filter() != null || filters.servesFailover())) {
       last = Math.min(last, repair.firstOffered(range.log(), range.from()) - 1);
     }
     if (last >= range.from()) {

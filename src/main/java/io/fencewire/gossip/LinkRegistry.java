@@ -149,7 +149,7 @@ final class LinkRegistry {
     if (link.isPlain()) {
       link.sender().wantsUnheard(); // it can't ask
     } else {
-      link.announce(logs.heldFor(link).filter(log -> !isFinished(log, link)), now);
+      link.announce(logs.heldFor(link).filter(log -> !isFinished(log)), now);
     }
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
     filters.linkChanged(link);
@@ -267,16 +267,14 @@ final class LinkRegistry {
     for (LogState log : logs.takeDueForRepeat(now)) {
       links
           .wanting(log.topic())
-          .filter(link -> !isFinished(log, link))
+          .filter(link -> !isFinished(log))
           .forEach(link -> link.announceAgain(log, now));
     }
   }
 
   /** Whether the groups have handled this own log of an earlier run. A peer that still wants it finds it in the catalog. */
-  private boolean isFinished(LogState log, GossipLink link) {
-    return log.introducer() != null
-        && !link.dependsOnRepair()
-        && replication.copies().isFinished(log.id());
+  private boolean isFinished(LogState log) {
+    return log.introducer() != null && replication.copies().isFinished(log.id());
   }
 
   /** Another gossip instance of this node has joined, or is still there. The bus may have lost what it was sent. */
@@ -361,7 +359,7 @@ final class LinkRegistry {
     } else {
       link.brought(total);
       receiver.received(link, message, now);
-      if (link.knowsHubs()) {
+      if (link.isFencewirePeer()) {
         reportNamed(link, message);
       }
     }

@@ -317,9 +317,9 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
-  public boolean knowsHubs(PeerId peer) {
+  public boolean hasExtensions(PeerId peer) {
     GossipLink link = engine.links().of(peer);
-    return link != null && link.knowsHubs();
+    return link != null && link.isFencewirePeer();
   }
 
   @Override

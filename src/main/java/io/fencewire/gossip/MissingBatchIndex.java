@@ -11,7 +11,6 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
   private final LogRegistry logs;
   private final BatchCache cache;
   private final ValidationPipeline validation;
-  private final WantedTopics wanted;
   private final long lostNanos;
   private final ToLongFunction<LogId> neededFrom;
 
@@ -19,7 +18,6 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
       LogRegistry logs,
       BatchCache cache,
       ValidationPipeline validation,
-      WantedTopics wanted,
       boolean prefersGateway,
       ToLongFunction<LogId> neededFrom) {
     // A gateway that has just taken over may still be fetching what the device has missed.
@@ -27,7 +25,6 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
     this.logs = logs;
     this.cache = cache;
     this.validation = validation;
-    this.wanted = wanted;
     this.neededFrom = neededFrom;
   }
 
@@ -87,14 +84,6 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
     GossipLink source =
         log == null || log.settled() < log.seen() ? null : log.source().link();
     return source != null && source.isSendingSlowly(now);
-  }
-
-  /** A released peer announces every topic. Only a batch shows whether an edge node wants it. */
-  @Override
-  public int requestMax(LogId id, GossipLink link) {
-    LogState log = logs.get(id);
-    boolean isKnown = log == null ? !wanted.isEdge() : wanted.has(log.topic());
-    return isKnown || link.takesFilters() ? RepairScheduler.ASKED_MAX : 1;
   }
 
   @Override

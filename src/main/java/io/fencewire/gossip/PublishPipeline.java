@@ -49,7 +49,8 @@ final class PublishPipeline {
   private final CopyTracker copies;
   private final Set<String> writing = new LinkedHashSet<>();
 
-  private final Budget own = authorBudget();
+  // An author's rate limit: a little below what peers treat as a flood.
+  private final Budget own = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
 
   // Its share for items of peers without extensions: we sign those, so they count against us.
   private final Budget relayed = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 3 / 8, 1);
@@ -92,11 +93,6 @@ final class PublishPipeline {
     this.copies = replication.copies();
     this.signing = new SigningQueue(writer, port, this::accept);
     this.guard = new UnsentBatchGuard(cache, replication.store(), links.all(), this::isUnheard);
-  }
-
-  /** An author's rate limit: a little below what peers treat as a flood. */
-  static Budget authorBudget() {
-    return new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
   }
 
   /**
@@ -236,7 +232,7 @@ final class PublishPipeline {
         return false;
       }
       // The other instances write in the same name.
-      next.batches().forEach(batch -> own.take(cost(batch) * (1 + instances), now));
+      next.batches().forEach(batch -> own.take(batch.cost() * (1 + instances), now));
       signing.add(next, now);
     }
     return true;
@@ -319,13 +315,6 @@ final class PublishPipeline {
   void close(String problem, long now) {
     writer.drafts().forEach(draft -> signing.add(writer.refuseClosing(draft, problem), now));
     flush(now);
-  }
-
-  /** While a released node is a peer, we publish no faster than it may be sent our messages. */
-  private long cost(Batch batch) {
-    return links.unfiltered().stream().anyMatch(GossipLink::countsMessages)
-        ? batch.legacyCost()
-        : batch.cost();
   }
 
   /** When something more can be written; null if nothing waits for a time. */

@@ -24,12 +24,6 @@ final class RepairScheduler {
   /** Batches of one log per request: at a high RTT this limits the throughput. */
   static final int ASKED_MAX = LogState.WINDOW / 2;
 
-  /** A push that is further ahead is never deferred: requests would take too long to reach it. */
-  private static final int DEFERRED_MAX = 64 * ASKED_MAX;
-
-  /** Shorter holes defer no push. Each takes a round trip, so the repair would never catch up. */
-  private static final int HOLE_MIN = 16;
-
   /** The smallest request for a backlog: peers limit the rate of requests. */
   private static final int BACKLOG_MIN = 16;
 
@@ -61,9 +55,6 @@ final class RepairScheduler {
 
   /** The same while a slow link answers our other requests. A second request would double it. */
   static final long QUEUED_NANOS = 120_000_000_000L;
-
-  /** How long a repair keeps its priority beside a released peer, which never fetches what we skip. */
-  private static final long LEGACY_NANOS = 600_000_000_000L;
 
   /** Above this RTT, the answer to a request may still be queued behind the peer's other data. */
   private static final long NEAR_NANOS = 10_000_000L;
@@ -118,11 +109,6 @@ final class RepairScheduler {
       return false;
     }
 
-    /** How many batches to request from this link at most. */
-    default int requestMax(LogId log, GossipLink link) {
-      return ASKED_MAX;
-    }
-
     /** How many more batches of this log the budget for unverified ones would take from this link. */
     default long room(LogId log, GossipLink link) {
       return Long.MAX_VALUE;
@@ -150,13 +136,10 @@ final class RepairScheduler {
     private long askedAt;
     private boolean isBacklog;
     private boolean isRetried;
-    private boolean hasDeferred;
     // The links whose batches have found no room. Those are unverified, so they say nothing of
     // other links.
     private final Set<GossipLink> shed = new HashSet<>();
     private long cameAt;
-    // Since the last answer, a link lacked batches or none was left to ask.
-    private boolean hasFailed;
     private long resumedAt = 1;
     private long progressAt;
     private long dueAt;
@@ -222,7 +205,6 @@ final class RepairScheduler {
     if (answers) {
       link.repaired(now);
       search.isRetried = false;
-      search.hasFailed = false;
     }
     search.progressAt = now;
     search.cameAt = now;
@@ -230,32 +212,6 @@ final class RepairScheduler {
     search.asked = all ? null : search.asked;
     schedule(search, all ? now : now + ANSWER_NANOS);
     return answers;
-  }
-
-  /**
-   * Whether to drop a push that is far ahead, and request it later. Accepting it would give up the
-   * oldest missing batches. Replication would fetch them for this node, but not for a released peer.
-   */
-  boolean defers(GossipLink link, LogId log, long number, long now) {
-    if (number - missing.seen(log) > DEFERRED_MAX || !hasDependentPeer(link)) {
-      return false;
-    }
-    Search known = searches.get(log);
-    long passed = number - LogState.LEAD_MAX;
-    LogRange hole = new LogRange(log, passed, passed + HOLE_MIN - 1);
-    if ((known == null || !known.hasDeferred) && !hole.equals(missing.of(log, passed, hole.to()))) {
-      return false;
-    }
-    suspect(link, log, PUSH_TIMEOUT_NANOS, now);
-    Search search = searches.get(log);
-    if (search == null
-        || search.hasFailed
-        || isLate(search, link, now)
-        || number <= search.askedTo) {
-      return false;
-    }
-    search.hasDeferred = true;
-    return true;
   }
 
   /** A batch from this link was dropped, because too many wait for their signature check. It is requested when there is room. */
@@ -294,25 +250,8 @@ final class RepairScheduler {
         : search.asked == null ? 0 : search.askedTo;
   }
 
-  /** Whether a repair has taken so long that this link's new batches come first. */
-  private boolean isLate(Search search, GossipLink source, long now) {
-    long age = now - search.begunAt;
-    return age > SLOW_NANOS
-        && (age > LEGACY_NANOS
-            || (search.asked != null && search.asked != source)
-            || !hasDependentPeer(source));
-  }
-
-  private boolean hasDependentPeer(GossipLink source) {
-    return links.all().stream().anyMatch(link -> link != source && link.dependsOnRepair());
-  }
-
   /** The link that was asked does not have it. */
   void gone(GossipLink link, LogRange range, long now) {
-    Search search = searches.get(range.log());
-    if (search != null && search.asked == link) {
-      search.hasFailed = true;
-    }
     link.lacks(range, missing);
     skipped(link, range.log(), now);
   }
@@ -422,7 +361,6 @@ final class RepairScheduler {
       end(search);
     } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.lossTimeout(log))) {
       search.tried.clear();
-      search.hasFailed = true;
       schedule(search, now + PUSH_TIMEOUT_NANOS); // a link may still come that has it
     } else {
       counters.add(GossipCounter.LOST, missing.giveUp(log));
@@ -472,12 +410,12 @@ final class RepairScheduler {
       return;
     }
     long share = Math.min(room, Math.max(SHARE_MIN, ASKED_TOTAL_MAX / searches.size()));
-    long to =
-        Math.min(all.to(), all.from() + Math.min(share, missing.requestMax(all.log(), link)) - 1);
+    long to = Math.min(all.to(), all.from() + Math.min(share, ASKED_MAX) - 1);
     // What follows must not leap over what is still missing; but a link that is too slow for that
     // has to.
     boolean near = link.mayHaveTo(all.log()) - all.from() < ASKED_MAX;
-    boolean follow = (near || isLate(search, link, now)) && missing.follow(all.log(), link, now);
+    boolean follow =
+        (near || now - search.begunAt > SLOW_NANOS) && missing.follow(all.log(), link, now);
     if (follow) {
       link.resumed(all.log());
     }

@@ -1,8 +1,6 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.LinkStatus;
-import io.fencewire.peer.Budget;
-import io.fencewire.protocol.wire.Batch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +22,6 @@ final class SendWindow {
   private static final long BLOCKED_MAX_NANOS = 1_000_000_000L;
 
   private final Map<Long, Flight> inFlight = new LinkedHashMap<>(); // by cache position
-  private final @Nullable Budget legacyBudget;
-  private @Nullable Long pacedUntil;
   private LinkStatus status = LinkStatus.UNKNOWN;
   private long sent;
   private long arrived;
@@ -39,11 +35,6 @@ final class SendWindow {
    * @param sentBy the total bytes sent up to its end
    */
   private record Flight(long sentBy, long at) {}
-
-  /** A released peer closes a connection that exceeds its budget, so that window has a rate limit too. */
-  SendWindow(boolean countsMessages) {
-    legacyBudget = countsMessages ? PublishPipeline.authorBudget() : null;
-  }
 
   /** The link begins. */
   void begin(long now) {
@@ -68,12 +59,12 @@ final class SendWindow {
   }
 
   boolean isFull() {
-    return pacedUntil != null || sent - arrived >= status.queueBytes();
+    return sent - arrived >= status.queueBytes();
   }
 
   /** Whether it is full even for light logs, which may exceed it by half. */
   boolean isOverfull() {
-    return pacedUntil != null || sent - arrived >= status.queueBytes() * 3L / 2;
+    return sent - arrived >= status.queueBytes() * 3L / 2;
   }
 
   /** The total bytes sent. */
@@ -98,20 +89,6 @@ final class SendWindow {
     }
     sent += bytes;
     inFlight.put(position, new Flight(sent, now));
-  }
-
-  /** Counts a sent batch against the rate limit. */
-  void charge(Batch batch, long now) {
-    if (legacyBudget != null) {
-      legacyBudget.take(batch.legacyCost(), now);
-      pacedUntil = legacyBudget.isOver(now) ? Long.valueOf(legacyBudget.freeAt()) : null;
-    }
-  }
-
-  /** When the rate limit lets the next batch go; null if it does now. */
-  @Nullable
-  Long pacedUntil() {
-    return pacedUntil;
   }
 
   /** Whether this batch is in flight, so that it need not be resent. */
@@ -153,9 +130,6 @@ final class SendWindow {
 
   /** Whether something may be sent now. */
   boolean isOpen(long now) {
-    if (pacedUntil != null && now - pacedUntil >= 0) {
-      pacedUntil = null;
-    }
     if (refusedAt != null && now - refusedAt >= blockedNanos) {
       refusedAt = null;
       blockedNanos = Math.min(2 * blockedNanos, BLOCKED_MAX_NANOS);

@@ -124,7 +124,7 @@ final class TopicFilterExchange {
     if (caughtUpAt != null
         && now - caughtUpAt < SWITCH_NANOS
         && link.forwardsAll()
-        && link.takesFilters()
+        && !link.isPlain()
         && !link.isInbound()) {
       link.hand(TopicFilter.STANDBY);
     }
@@ -133,7 +133,7 @@ final class TopicFilterExchange {
 
   /** Sends our filter, if this is an edge node. */
   void send(GossipLink link) {
-    if (wanted.sendsFilter() && link.takesFilters()) {
+    if (wanted.sendsFilter() && !link.isPlain()) {
       link.hand(filterFor(link));
     }
   }
@@ -230,12 +230,10 @@ final class TopicFilterExchange {
       return false;
     }
     if (choice == null) {
-      return servesFailover
-          && link.sender().rank() == BatchSender.Rank.STANDBY
-          && link.takesFilters();
+      return servesFailover && link.sender().rank() == BatchSender.Rank.STANDBY && !link.isPlain();
     }
     if (link.filter() == null) {
-      return choice.replacesHubs() && link.takesFilters();
+      return choice.replacesHubs() && !link.isPlain();
     }
     return link.awaitsFilter()
         || (link.isToGateway() && !Objects.equals(link.peer(), choice.gateway()));
@@ -298,7 +296,7 @@ final class TopicFilterExchange {
       received(link, theirs);
     }
     TopicFilter sent = Objects.requireNonNullElse(holding.ownTopics(), TopicFilter.ALL);
-    if (link.isLive() && link.takesFilters() && !sent.equals(filterFor(link))) {
+    if (link.isLive() && !link.isPlain() && !sent.equals(filterFor(link))) {
       link.hand(filterFor(link));
     }
   }

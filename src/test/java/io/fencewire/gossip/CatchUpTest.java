@@ -1,18 +1,13 @@
 package io.fencewire.gossip;
 
-import static io.fencewire.gossip.GossipWorld.CURRENT;
-import static io.fencewire.gossip.GossipWorld.LEGACY;
 import static io.fencewire.gossip.GossipWorld.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WantBatchesMessage;
-import io.fencewire.protocol.wire.WireMessage;
-import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +23,7 @@ class CatchUpTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
   void aSubscriberMissesNothingThatItsPeerHas(long seed) {
-    Chain chain = new Chain(seed, CURRENT);
+    Chain chain = new Chain(seed);
 
     chain.runOutage();
 
@@ -36,32 +31,11 @@ class CatchUpTest {
     assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4})
-  void aReleasedPeerIsSentNothingBeyondItsWindow(long seed) {
-    Chain chain = new Chain(seed, LEGACY);
-
-    chain.runOutage();
-
-    assertNothingSkipped(chain);
-  }
-
-  @Test
-  void aSlowHubSkipsNothingBesideAReleasedPeer() {
-    Chain chain = new Chain(1, LEGACY);
-    chain.world.nanosPerByte = 100_000;
-    chain.intervalMillis = 40;
-
-    chain.runOutage();
-
-    assertNothingSkipped(chain);
-  }
-
   /** The hub fetches what its own subscriber needs before its backlog. */
   @ParameterizedTest(name = "seed {0}, folder {1}")
   @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
   void aSubscriberMissesNothingThatARestartedHubHas(long seed, boolean hasFolder) {
-    Chain chain = new Chain(seed, CURRENT);
+    Chain chain = new Chain(seed);
     if (hasFolder) {
       chain.hub.storing(256 << 20);
     }
@@ -87,7 +61,7 @@ class CatchUpTest {
   @ParameterizedTest(name = "after {0} ms")
   @ValueSource(ints = {100, 150, 200, 250, 300})
   void alsoWhenTheHubsSubscribersMoveOnWhileItsRequestIsOpen(int millis) {
-    Chain chain = new Chain(1, CURRENT);
+    Chain chain = new Chain(1);
     chain.world.measuresLinks = true;
     chain.world.delayMinNanos = 50_000_000;
     chain.world.delayMaxNanos = 50_000_000;
@@ -114,53 +88,9 @@ class CatchUpTest {
     assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
   }
 
-  private static void assertNothingSkipped(Chain chain) {
-    BitSet sent = new BitSet();
-    for (WireMessage message : chain.hub.sent) {
-      if (message instanceof Batch batch) {
-        assertThat(batch.number() - sent.nextClearBit(1)).isLessThan(LogState.WINDOW);
-        sent.set((int) batch.number());
-      }
-    }
-    assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
-  }
-
-  /** The author does not know of the loss, and pushes far ahead. So does a released author. */
   @Test
-  void aHubDefersPushesThatAReleasedPeerWouldSkipTo() {
-    Chain chain = new Chain(1, LEGACY);
-    chain.world.delayMaxNanos = 20_000_000;
-
-    chain.runLoss();
-
-    assertNothingSkipped(chain);
-  }
-
-  @Test
-  void aHubDefersPushesForTenMinutes() {
-    Chain chain = new Chain(1, LEGACY);
-    chain.world.measuresLinks = true;
-    chain.world.delayMinNanos = 50_000_000;
-    chain.world.delayMaxNanos = 50_000_000;
-    chain.connect();
-    chain.publish(100);
-    chain.world.run(1_000);
-    chain.world.lossy = 1;
-    chain.publish(3_000);
-    chain.world.lossy = 0;
-    chain.world.nanosPerByte = 450_000;
-    chain.intervalMillis = 100;
-
-    chain.publish(5_800);
-    assertThat(chain.reader.gaps).as("after 580 s").isEmpty();
-
-    chain.publish(1_800);
-    assertThat(chain.reader.gaps).as("after 760 s").isNotEmpty();
-  }
-
-  @Test
-  void aReleasedPeerDoesNotWaitForEvictedBatches() {
-    Chain chain = new Chain(1, LEGACY, 1 << 20);
+  void aSubscriberDoesNotWaitForEvictedBatches() {
+    Chain chain = new Chain(1, 1 << 20);
     chain.world.delayMaxNanos = 20_000_000;
 
     chain.runLoss();
@@ -172,21 +102,9 @@ class CatchUpTest {
             .toList());
   }
 
-  /** Deferred pushes would be evicted too, before the hub could request them. */
-  @Test
-  void aHubAcceptsPushesAgainAfterAGone() {
-    Chain chain = new Chain(1, LEGACY, 256 << 10);
-    chain.world.delayMinNanos = 50_000_000;
-    chain.world.delayMaxNanos = 50_000_000;
-
-    chain.runLoss();
-
-    assertThat(chain.reader.texts.size()).as("3,000 follow the loss").isGreaterThan(3_000);
-  }
-
   @Test
   void aRequestForEvictedBatchesHoldsNoPushBack() {
-    Chain chain = new Chain(1, CURRENT, 256 << 10);
+    Chain chain = new Chain(1, 256 << 10);
     Reader atHub = chain.hub.subscribe(TOPIC);
     chain.world.connect(chain.author, chain.hub);
     chain.publish(3_000);
@@ -203,26 +121,8 @@ class CatchUpTest {
   }
 
   @Test
-  void aReleasedPeerWaitsForBatchesThatTheHubStillFetches() {
-    Chain chain = new Chain(1, LEGACY);
-    chain.connect();
-    chain.world.run(1_000);
-    chain.world.misers.add(chain.author);
-    chain.publish(1);
-    chain.world.misers.clear();
-    chain.publish(1);
-
-    chain.world.misers.add(chain.author);
-    chain.world.run(15_000);
-    chain.world.misers.clear();
-    chain.world.run(10_000);
-
-    assertThat(chain.reader.texts).containsExactly("order 0", "order 1");
-  }
-
-  @Test
   void scatteredLossesHoldNoPushBack() {
-    Chain chain = new Chain(1, LEGACY);
+    Chain chain = new Chain(1);
     chain.world.delayMinNanos = 50_000_000;
     chain.world.delayMaxNanos = 1;
     chain.connect();
@@ -244,19 +144,17 @@ class CatchUpTest {
     private int published;
     private int intervalMillis = 2;
 
-    Chain(long seed, int subscriberExtensions) {
-      this(seed, subscriberExtensions, 64 << 20);
+    Chain(long seed) {
+      this(seed, 64 << 20);
     }
 
-    Chain(long seed, int subscriberExtensions, int cacheBytes) {
+    Chain(long seed, int cacheBytes) {
       world = new GossipWorld(seed);
       world.delayMaxNanos = 200_000_000;
       world.listConnections();
       author = world.node(cacheBytes);
       hub = world.node(cacheBytes);
       subscriber = world.node();
-      subscriber.extensions = subscriberExtensions;
-      hub.keepsSent = true;
       reader = subscriber.subscribe(TOPIC);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
-import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
@@ -60,15 +59,6 @@ class EdgeLinkTest {
 
     assertThat(orders.texts).containsExactly("first");
     assertThat(hub.sync.requests).isEmpty();
-  }
-
-  @Test
-  void aPeerOfTheThirdReleaseStillGetsNotices() {
-    hub.extensions = 4;
-    connect();
-    till.publish("orders", "next");
-    world.run(10_000);
-    assertThat(till.sync.requests).anyMatch(one -> one.request() instanceof ChangeNotice);
   }
 
   @Test

@@ -1354,21 +1354,20 @@ class GossipEngineTest {
 
   @Test
   void whatIsPublishedFasterThanPeersBearWaitsAndIsNotLost() {
-    bob.extensions = GossipWorld.LEGACY;
+    world.nanosPerByte = 1;
     world.connect(alice, bob);
     Reader reader = bob.subscribe(TOPIC);
     world.run(1_000);
-    List<Bytes> many = Collections.nCopies(Batch.MESSAGES_MAX, Bytes.EMPTY);
-    int batches = 3 * Batch.AUTHOR_KIB_PER_SECOND / Batch.MESSAGES_MAX;
-    for (int i = 0; i < batches; i++) {
+    List<Bytes> many = Collections.nCopies(32, Bytes.wrap(new byte[1024]));
+    for (int i = 0; i < 2 * Batch.AUTHOR_KIB_PER_SECOND / many.size(); i++) {
       alice.publish(TOPIC, many);
     }
 
-    world.run(900);
-    assertThat(reader.texts).hasSizeLessThan(2 * Batch.AUTHOR_KIB_PER_SECOND);
+    world.run(500);
+    assertThat(reader.texts).hasSizeLessThan(3 * Batch.AUTHOR_KIB_PER_SECOND / 2);
     world.run(3_000);
 
-    assertThat(reader.texts).hasSize(3 * Batch.AUTHOR_KIB_PER_SECOND);
+    assertThat(reader.texts).hasSize(2 * Batch.AUTHOR_KIB_PER_SECOND);
   }
 
   @Test

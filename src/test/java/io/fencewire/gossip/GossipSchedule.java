@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
@@ -31,7 +30,6 @@ import java.util.stream.LongStream;
 final class GossipSchedule {
   private static final String ITEMS = "transactions";
   private static final List<String> TOPICS = List.of("news", "chat", ITEMS);
-  private static final int FIRST_RELEASED_VERSION = 2;
   private static final long MILLI = 1_000_000;
 
   private final long seed;
@@ -121,11 +119,8 @@ final class GossipSchedule {
     }
     world.listConnections();
     int count = 2 + random.nextInt(5);
-    SplittableRandom versions = new SplittableRandom(seed); // so that saved seeds keep their events
-    int oldest = versions.nextBoolean() ? GossipWorld.CURRENT : FIRST_RELEASED_VERSION;
     for (int i = 0; i < count; i++) {
       Node node = world.node(small ? 1 << 20 : 64 << 20);
-      node.extensions = versions.nextInt(oldest, GossipWorld.CURRENT + 1);
       if (signsOnWorkers()) {
         node.signsInTurn = world.random::nextBoolean;
       }
@@ -146,8 +141,7 @@ final class GossipSchedule {
         + (instances ? ", instances" : "") + (lossy ? ", lossy" : "")
         + (slowLinks ? ", slow links" : "") + ", judges "
         + judges.stream().map(this::name).toList() + ", plain "
-        + plain.stream().map(this::name).toList() + ", versions "
-        + nodes.stream().map(node -> node.extensions).toList());
+        + plain.stream().map(this::name).toList());
     for (int i = 1; i < count; i++) {
       Node other = nodes.get(random.nextInt(i));
       // Two plain nodes don't connect, and a plain node gets no item that was sent before it came.

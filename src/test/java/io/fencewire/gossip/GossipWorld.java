@@ -79,9 +79,6 @@ final class GossipWorld {
   static final Bytes NETWORK = Bytes.wrap(new byte[] {1, 2, 3});
   static final int CURRENT = HandshakeSettings.EXTENSION_VERSION;
 
-  /** The last extension version without topic filters, and with a rate limit by message. */
-  static final int LEGACY = 3;
-
   private static final long MILLI = 1_000_000;
   private static final long WALL = 1_800_000_000_000L;
 
@@ -204,7 +201,6 @@ final class GossipWorld {
   /** Another instance of the same node; they hear each other by the bus. */
   Node sibling(Node one) {
     Node other = new Node(one.id, one.journalBytes);
-    other.extensions = one.extensions;
     nodes.add(other);
     one.meet(other);
     other.meet(one);
@@ -248,7 +244,7 @@ final class GossipWorld {
         end.node.ends.put(end.connection.token(), end);
         end.node.turn(() -> {
           end.node.gossip.links().prepared(end.connection, null, new Lease(end.node.lease));
-          if (end.other().node.isEdge && end.connection.traits().extensions() > LEGACY) {
+          if (end.other().node.isEdge && end.connection.traits().hasExtensions()) {
             end.node.gossip.links().preparedEdge(end.connection.token());
           }
           end.node.gossip.links().promoted(end.connection.token(), now);
@@ -288,8 +284,7 @@ final class GossipWorld {
           other.id,
           new ListenAddress("10.0.0.1", 4130),
           direction,
-          new PeerTraits(
-              NodeType.CLIENT, 1, plain ? 0 : Math.min(node.extensions, other.extensions)),
+          new PeerTraits(NodeType.CLIENT, 1, plain ? 0 : CURRENT),
           tokens);
     }
 
@@ -350,7 +345,6 @@ final class GossipWorld {
     final Map<String, byte[]> stateFiles = new HashMap<>();
     final Map<String, List<byte[]>> deltas = new HashMap<>();
     BooleanSupplier signsInTurn = () -> true;
-    int extensions = CURRENT;
     final PeerId id;
     final List<WireMessage> sent = new ArrayList<>();
     final List<WireMessage> received = new ArrayList<>();

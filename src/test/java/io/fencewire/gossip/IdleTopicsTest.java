@@ -25,7 +25,6 @@ class IdleTopicsTest {
 
   @Test
   void aForgottenTopicContinuesInALaterLogAlsoIfTheClockGoesBack() {
-    peer.extensions = GossipWorld.LEGACY;
     Reader reader = peer.subscribe(TOPIC);
     LogId first = visitPeer("1");
     publishOnNewTopics(BatchWriter.TOPICS_MAX + 10);

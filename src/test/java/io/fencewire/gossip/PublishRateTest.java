@@ -18,23 +18,12 @@ import org.junit.jupiter.api.Test;
 class PublishRateTest {
   private static final int MESSAGES = 256 * 800;
 
-  /** What a released node accepts from an author in a second, and in a burst. */
-  private static final int LEGACY_RATE = 32_768;
-
-  private static final int LEGACY_BURST = 2 * LEGACY_RATE;
-
   private final GossipWorld world = new GossipWorld(53);
   private final Node author = world.node();
 
   PublishRateTest() {
     world.delayMaxNanos = 1_000;
     world.nanosPerByte = 1;
-  }
-
-  private Node legacy() {
-    Node node = world.node();
-    node.extensions = GossipWorld.LEGACY;
-    return node;
   }
 
   private void flood() {
@@ -57,33 +46,6 @@ class PublishRateTest {
     world.run(1_000);
 
     assertThat(reader.texts).hasSize(2 * MESSAGES);
-  }
-
-  @Test
-  void aReleasedNodeIsSentNoMoreThanItAcceptsAndGetsAll() {
-    Node relay = world.node();
-    world.connect(author, relay);
-    Reader reader = subscriberBehind(relay, legacy());
-
-    flood();
-
-    for (int second = 1; second <= 8; second++) {
-      world.run(1_000);
-      assertThat(reader.texts).hasSizeLessThan(LEGACY_BURST + second * LEGACY_RATE);
-    }
-    assertThat(reader.texts).hasSize(MESSAGES);
-  }
-
-  @Test
-  void anAuthorWaitsForAReleasedPeer() {
-    subscriberBehind(author, world.node());
-    subscriberBehind(author, legacy());
-    flood();
-
-    List<Published> next = author.publish(TOPIC, "next");
-
-    world.run(4_000);
-    assertThat(next).isEmpty();
   }
 
   @Test
@@ -130,9 +92,9 @@ class PublishRateTest {
 
   @Test
   void aFloodOnOneTopicLeavesRoomForAnother() {
-    subscriberBehind(author, legacy());
-    for (int i = 0; i < MESSAGES / 256; i++) {
-      author.publish(TOPIC, Collections.nCopies(256, Bytes.wrap(new byte[10])));
+    subscriberBehind(author, world.node());
+    for (int i = 0; i < 3 * Batch.AUTHOR_KIB_PER_SECOND / 2 / 32; i++) {
+      author.publish(TOPIC, Collections.nCopies(32, Bytes.wrap(new byte[1024])));
     }
 
     List<Published> other = author.publish("prices", "milk");

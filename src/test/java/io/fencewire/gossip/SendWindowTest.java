@@ -10,7 +10,7 @@ class SendWindowTest {
 
   @Test
   void lostBytesLeaveTheWindowWhileLightLogsOvertakeIt() {
-    SendWindow window = new SendWindow(false);
+    SendWindow window = new SendWindow();
     window.sent(0, LinkStatus.QUEUE_MAX, 0);
     for (int second = 1; second <= 10; second++) {
       window.sent(second, 100, second * SECOND);

@@ -283,7 +283,6 @@ class SlowPeerPublishTest {
     pair.author.signsInTurn = random::nextBoolean;
     for (int others = random.nextInt(3); others > 0; others--) {
       Node other = pair.world.node();
-      other.extensions = random.nextBoolean() ? GossipWorld.CURRENT : GossipWorld.LEGACY;
       pair.world.connect(pair.author, other);
       pair.world.connect(pair.peer, other);
     }

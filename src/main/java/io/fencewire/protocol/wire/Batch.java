@@ -271,11 +271,6 @@ public final class Batch implements WireMessage {
     return Math.max((count() + 31) / 32, size() / 1024);
   }
 
-  /** What it takes of a released node's budget, where each message counts as a kibibyte. */
-  public long legacyCost() {
-    return Math.max(count(), size() / 1024);
-  }
-
   /** How many bytes its messages have, without what stands around them. */
   public int bodyBytes() {
     return ends[ends.length - 1] - begin - ends.length * Integer.BYTES;

@@ -34,8 +34,8 @@ public interface LinkView {
   /** Whether a peer is an edge node by its options, and not only by its rights. */
   boolean isConfiguredEdge(PeerId peer);
 
-  /** Whether a peer has extension version 5, which brought hubs. */
-  boolean knowsHubs(PeerId peer);
+  /** Whether a peer is connected, and is no plain one. */
+  boolean hasExtensions(PeerId peer);
 
   /** What each dialled peer may read. Empty on a hub, and beside a peer that carries every topic. */
   Map<PeerId, ReadScope> uplinkScopes();

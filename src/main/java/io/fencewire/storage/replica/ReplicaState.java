@@ -105,7 +105,7 @@ public final class ReplicaState {
     met();
   }
 
-  /** An edge link has extension version 5, and an edge node at either end. */
+  /** An edge link has extensions, and an edge node at either end. */
   void linkKindKnown(boolean isEdge) {
     isEdgeLink = isEdge;
   }

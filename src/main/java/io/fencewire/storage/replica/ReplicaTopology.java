@@ -43,8 +43,8 @@ public final class ReplicaTopology {
     OWN_JVM,
     /** A peer that carries every topic. With a directory it is a hub. */
     FULL_PEER,
-    /** The same of a release without hubs. */
-    OLD_FULL_PEER,
+    /** A peer without extensions. It is sent items, and has no store. */
+    PLAIN_PEER,
     /** A peer that carries some topics: an edge node, a hub's gateway, or a gateway's device. */
     EDGE_PEER,
     /** A gateway of this device. */
@@ -83,7 +83,7 @@ public final class ReplicaTopology {
   /** A link has begun, or one of its ends has other read rights. */
   void linkChanged(ReplicaState replica) {
     replica.linkKindKnown(!replica.isOwnJvm()
-        && links.knowsHubs(replica.peer())
+        && links.hasExtensions(replica.peer())
         && (isEdge() || links.filterOf(replica.peer()) != null));
   }
 
@@ -125,7 +125,7 @@ public final class ReplicaTopology {
     } else if (links.isUnused(peer) && links.prefersGateway()) {
       return Relation.GATEWAY_HUB;
     } else if (replica.isConnected()) {
-      return links.knowsHubs(peer) ? Relation.FULL_PEER : Relation.OLD_FULL_PEER;
+      return links.hasExtensions(peer) ? Relation.FULL_PEER : Relation.PLAIN_PEER;
     } else if (gatewayHubs.contains(peer)) {
       return Relation.GATEWAY_HUB;
     }
@@ -148,7 +148,7 @@ public final class ReplicaTopology {
 
   /** The stores that get all own messages. */
   public Stream<ReplicaState> upstream() {
-    return with(Relation.FULL_PEER, Relation.OLD_FULL_PEER, Relation.GATEWAY, Relation.GATEWAY_HUB);
+    return with(Relation.FULL_PEER, Relation.PLAIN_PEER, Relation.GATEWAY, Relation.GATEWAY_HUB);
   }
 
   /** Whether this is an edge node of which a store upstream has a directory. */
@@ -160,7 +160,7 @@ public final class ReplicaTopology {
   public boolean hasUplink() {
     return isEdge()
         ? !gatewayHubs.isEmpty()
-            || with(Relation.FULL_PEER, Relation.OLD_FULL_PEER)
+            || with(Relation.FULL_PEER, Relation.PLAIN_PEER)
                 .anyMatch(one -> !one.isUnresponsive() && !links.isDownlink(one.peer()))
         : replicas.stream()
             .anyMatch(one -> one.isConnected() && !one.isUnresponsive() && !isDialledGateway(one));
@@ -208,7 +208,7 @@ public final class ReplicaTopology {
   boolean isOfFleet(ReplicaState replica) {
     return switch (relation(replica)) {
       case EDGE_PEER, GATEWAY -> true;
-      case OWN_JVM, FULL_PEER, OLD_FULL_PEER, GATEWAY_HUB, FAR_EDGE, FAR_REPLICA -> false;
+      case OWN_JVM, FULL_PEER, PLAIN_PEER, GATEWAY_HUB, FAR_EDGE, FAR_REPLICA -> false;
     };
   }
 
@@ -252,7 +252,7 @@ public final class ReplicaTopology {
 
   /** Whether a peer reads this catalog when an announced batch does not arrive, so that notices may be held back. */
   public boolean checksAnnouncements(PeerId peer) {
-    return links.knowsHubs(peer) && links.filterOf(peer) == null;
+    return links.hasExtensions(peer) && links.filterOf(peer) == null;
   }
 
   /** Whether notices of live batches may be held back. An edge node must learn what a peer without a directory evicts. */
@@ -318,7 +318,7 @@ public final class ReplicaTopology {
   boolean mayNameHolders(ReplicaState replica) {
     boolean carriesAll = switch (relation(replica)) {
       case FULL_PEER, GATEWAY_HUB, FAR_REPLICA -> true;
-      case OWN_JVM, OLD_FULL_PEER, EDGE_PEER, GATEWAY, FAR_EDGE -> false;
+      case OWN_JVM, PLAIN_PEER, EDGE_PEER, GATEWAY, FAR_EDGE -> false;
     };
     return carriesAll && !replica.isMemoryOnly();
   }
@@ -434,7 +434,7 @@ public final class ReplicaTopology {
   /** Whether a node carries every topic, and gets this node's messages directly or from its gateway. */
   public boolean isUpstreamHub(PeerId peer) {
     return gatewayHubs.contains(peer)
-        || with(Relation.FULL_PEER, Relation.OLD_FULL_PEER, Relation.GATEWAY_HUB)
+        || with(Relation.FULL_PEER, Relation.PLAIN_PEER, Relation.GATEWAY_HUB)
             .anyMatch(one -> one.peer().equals(peer) && !links.isDownlink(peer));
   }
 

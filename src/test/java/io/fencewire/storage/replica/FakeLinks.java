@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The links of a node, as a test sets them. */
 final class FakeLinks implements LinkView {
   final Map<PeerId, TopicFilter> filters = new HashMap<>();
-  final Set<PeerId> oldPeers = new HashSet<>();
+  final Set<PeerId> plainPeers = new HashSet<>();
   final Set<PeerId> downlinks = new HashSet<>();
   final Set<PeerId> unused = new HashSet<>();
   boolean isGateway;
@@ -61,8 +61,8 @@ final class FakeLinks implements LinkView {
   }
 
   @Override
-  public boolean knowsHubs(PeerId peer) {
-    return !oldPeers.contains(peer);
+  public boolean hasExtensions(PeerId peer) {
+    return !plainPeers.contains(peer);
   }
 
   @Override

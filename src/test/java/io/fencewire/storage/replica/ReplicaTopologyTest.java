@@ -34,7 +34,7 @@ class ReplicaTopologyTest {
       # relation, upstream, copy hub, first for copies, names holders, relied on, answered for, fetched by the gateway
       OWN_JVM,       false, false, true,  false, true,  false, false
       FULL_PEER,     true,  true,  true,  true,  true,  false, false
-      OLD_FULL_PEER, true,  false, true,  false, true,  false, false
+      PLAIN_PEER,    true,  false, true,  false, true,  false, false
       EDGE_PEER,     false, false, false, false, true,  true,  false
       GATEWAY,       true,  false, true,  false, true,  true,  false
       GATEWAY_HUB,   true,  false, true,  true,  true,  false, true
@@ -185,8 +185,8 @@ class ReplicaTopologyTest {
     }
     if (relation == Relation.GATEWAY || relation == Relation.EDGE_PEER) {
       links.filters.put(peer, TopicFilter.NONE);
-    } else if (relation == Relation.OLD_FULL_PEER) {
-      links.oldPeers.add(peer);
+    } else if (relation == Relation.PLAIN_PEER) {
+      links.plainPeers.add(peer);
     }
     replicas.add(replica);
     return replica;
