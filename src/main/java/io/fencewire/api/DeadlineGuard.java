@@ -34,7 +34,7 @@ record DeadlineGuard(ServerDirectory servers, RuntimeEnvironment environment) {
     }
     if (server == null) {
       return refuse(
-          "the request has a deadline, and has come through a JVM of 0.5.0, which can't check it");
+          "the request has a deadline, but has come on no connection on which to check it");
     }
     long askedAt = environment.elapsedNanos();
     long questionNanos = Math.min(timeoutMillis, QUESTION_MILLIS_MAX) * 1_000_000;

@@ -31,7 +31,6 @@ public final class DirectRequestOptions {
   /**
    * Sets whether the timeout is a deadline: after it, the other node starts no handler, whatever the clocks say. That costs
    * one more round trip. A handler that has started may still end later; {@link RequestDeadline} tells it the remaining time.
-   * A request with a deadline to a node of 0.5.0 or earlier fails, and is not sent.
    */
   public DirectRequestOptions setDeadline(boolean hasDeadline) {
     this.hasDeadline = hasDeadline;

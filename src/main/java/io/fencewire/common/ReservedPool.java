@@ -22,15 +22,10 @@ public final class ReservedPool<K> {
 
   /** Whether a key may take this amount. */
   public boolean admits(K key, int amount) {
-    return admits(key, amount, 0);
-  }
-
-  /** The same while a part of the pool is in use, but is counted elsewhere. */
-  public boolean admits(K key, int amount, int usedElsewhere) {
-    if (used + usedElsewhere + amount <= shared) {
+    if (used + amount <= shared) {
       return true;
     }
-    int free = total - used - usedElsewhere;
+    int free = total - used;
     int own = held.getOrDefault(key, 0);
     return own == 0 ? amount <= free - free / 4 : own + amount <= free / 8;
   }

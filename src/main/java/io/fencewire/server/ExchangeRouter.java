@@ -15,7 +15,6 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.DrainNotice;
-import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Issuer;
 import io.fencewire.protocol.wire.Reply;
@@ -124,31 +123,13 @@ final class ExchangeRouter {
       return;
     }
     boolean hasDeadline = RequestDeadlineFormat.timeoutMillis(ask.body()) > 0;
-    if (hasDeadline && version(connection) < RequestDeadlineFormat.SINCE_VERSION) {
-      asker.accept(Answer.failed(
-          Failure.UNSUPPORTED,
-          ask.peer().brief()
-              + " runs 0.5.0 or earlier, and would ignore the request's deadline. Upgrade it, or send the request without one:"
-              + " setDeadline(false) in Java, \"deadline\": false in JSON, or --no-deadline"));
-      return;
-    }
     connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
-    Bytes body = EnvelopeFormat.forPeer(version(connection), ask.body());
-    if (connection
-        .requests()
-        .ask(
-            new Ask(ask.peer(), ask.topic(), ask.call(), body, ask.deadline()),
-            hasDeadline ? port.sleptNanos() : 0,
-            asker)) {
+    if (connection.requests().ask(ask, hasDeadline ? port.sleptNanos() : 0, asker)) {
       writeRequests(connection, now);
       connection.deadlines().setNoLater(TimeoutKind.REQUEST, ask.deadline());
     } else {
       asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are in flight"));
     }
-  }
-
-  private static int version(ServerConnection connection) {
-    return connection.facts().traits().extensions();
   }
 
   /** Writes the requests that fit the limits here and at the peer. Small ones pass the others. */
@@ -238,10 +219,7 @@ final class ExchangeRouter {
         writeReplies(connection);
       } else if (!stopping && connection.requests().begin(request)) {
         counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
-        Bytes body = EnvelopeFormat.fromPeer(version(connection), request.body());
-        port.requested(
-            connection,
-            new Request(request.id(), request.call(), request.timeout(), request.topic(), body));
+        port.requested(connection, request);
       } else {
         connection.rate().take(size, now); // it costs the peer nothing to ask again
         refuse(connection, request);
@@ -250,9 +228,7 @@ final class ExchangeRouter {
       if (!connection.requests().isAsked(reply.id())) {
         connection.rate().take(size, now);
       }
-      Bytes body = EnvelopeFormat.fromPeer(version(connection), reply.body());
-      if (!isNotice(connection, reply)
-          && connection.requests().answered(new Reply(reply.id(), reply.failure(), body))) {
+      if (!isNotice(connection, reply) && connection.requests().answered(reply)) {
         connection.activity().served(now);
       }
       writeRequests(connection, now);
@@ -319,11 +295,7 @@ final class ExchangeRouter {
   void handled(ConnectionToken token, Reply reply) {
     ServerConnection connection = table.at(token);
     if (connection != null && connection.is(ConnectionState.LIVE)) {
-      Bytes body = EnvelopeFormat.forPeer(version(connection), reply.body());
-      connection
-          .requests()
-          .reply(
-              new Reply(reply.id(), reply.failure(), body), body.size() <= SendQueue.SMALL_BYTES);
+      connection.requests().reply(reply, reply.body().size() <= SendQueue.SMALL_BYTES);
       writeReplies(connection);
     }
   }
@@ -398,11 +370,7 @@ final class ExchangeRouter {
   void end(ServerConnection connection, ServerPort.Ending ending, long now) {
     String why = ending.reason().name();
     if (ending.reason() == CloseReason.ROTATION && ending.origin() == CloseOrigin.PEER) {
-      // A released peer sends no notice. It closes an on-demand connection only after a quiet time.
-      long idleSince = now - ConnectionPromoter.INTERNAL_IDLE_NANOS / 10 * 9;
-      connection
-          .requests()
-          .endUnseen(connection.isOnDemand() ? OptionalLong.of(idleSince) : OptionalLong.empty());
+      connection.requests().endUnseen();
     }
     connection.requests().end(why, connection.queue()::withdraw);
     connection.streams().end().forEach(end -> port.ended(end, why));

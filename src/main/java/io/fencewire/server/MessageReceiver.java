@@ -145,10 +145,8 @@ record MessageReceiver(
   private void live(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now)
       throws WireException {
     WireMessage message = arrived.message();
-    int extensions = connection.facts().traits().extensions();
-    if (!message.type().isIn(extensions)) {
-      String lack = extensions == 0 ? "without extensions" : "in extension version " + extensions;
-      violation(connection, message.type() + " " + lack, now);
+    if (!message.type().isIn(connection.facts().traits().extensions())) {
+      violation(connection, message.type() + " without extensions", now);
       return;
     }
     count(connection, arrived, now);

@@ -297,11 +297,7 @@ final class MessageSender {
     NoncePing marker = null;
     if (window.hasRoom()) {
       int bytes = queue.takeBulk(
-          frames,
-          Math.min(WRITE_BYTES, window.chunk()),
-          MessageType.FRAGMENT.isIn(connection.facts().traits().extensions())
-              && window.chunk() < WRITE_BYTES,
-          max -> {
+          frames, Math.min(WRITE_BYTES, window.chunk()), window.chunk() < WRITE_BYTES, max -> {
             StreamData data = connection.streams().takeData(max);
             return data == null ? null : Frame.encode(data);
           });

@@ -80,7 +80,7 @@ final class ReceiveBuffer {
     return whole;
   }
 
-  /** The peer's extension version has fragments. */
+  /** The peer has extensions, and so may send fragments. */
   void acceptFragments() {
     acceptsFragments = true;
   }

@@ -14,7 +14,6 @@ import io.fencewire.peer.PeerOrigin;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.handshake.Handshake;
 import io.fencewire.protocol.handshake.ProtocolSession;
-import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.UplinkStatus;
 import io.fencewire.server.exchange.ConnectionRequests;
@@ -509,11 +508,10 @@ final class ServerConnection {
   long named(PeerConnection told, ProtocolSession spoken, long now) {
     facts = told;
     protocol = spoken;
-    requests.useVersion(told.traits().extensions());
     tokenAt = now;
     handshakeBytes = received.fed();
     window.measured(provenAt - openedAt);
-    if (MessageType.FRAGMENT.isIn(told.traits().extensions())) {
+    if (told.traits().hasExtensions()) {
       received.acceptFragments();
       peerTopics = handshake().isEdge() ? TopicFilter.NONE : null;
       ownTopics = isEdge ? TopicFilter.NONE : null;

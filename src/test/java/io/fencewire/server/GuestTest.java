@@ -9,8 +9,6 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
@@ -91,20 +89,6 @@ class GuestTest {
     network.settle();
 
     assertThat(connection.ending().reason()).isEqualTo(CloseReason.ROTATION);
-    assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
-  }
-
-  @Test
-  void aReleasedPeerSendsNoNoticeSoOnlyTheAgeOfARequestTells() {
-    ToyServer called = onDemandServer();
-    ServerConnection connection = guest.dial(called);
-    byte[] disconnect = Frame.encode(new Disconnect(CloseReason.ROTATION.code(true), 0));
-    List<Answer> answers = askGuest(called);
-    called.server().received(called.only(), disconnect, network.now());
-
-    assertThat(connection.is(ConnectionState.LIVE))
-        .as("nothing has arrived here")
-        .isTrue();
     assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
   }
 

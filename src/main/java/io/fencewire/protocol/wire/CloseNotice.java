@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Precedes the close of an unused connection, and lists the requests that were begun and get no reply. The peer
- * may send all others again. Like a {@link DrainNotice} it travels in a {@link Reply} that released nodes ignore.
+ * may send all others again. Like a {@link DrainNotice} it travels in a {@link Reply} that belongs to no request.
  */
 public final class CloseNotice {
   /** A notice lists at most this many requests. */

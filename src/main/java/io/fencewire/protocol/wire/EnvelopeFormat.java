@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EnvelopeFormat {
 
-  /** The first extension version whose requests and replies may have headers. */
-  public static final int SINCE_VERSION = 5;
-
   /** How many headers a body may have. */
   public static final int HEADERS_MAX = 64;
 
@@ -151,18 +148,6 @@ public final class EnvelopeFormat {
   public static byte[] strip(byte[] body) {
     int size = read(body).size;
     return size == 0 ? body : Arrays.copyOfRange(body, size, body.length);
-  }
-
-  /** A request or a reply as a peer of this extension version takes it. */
-  public static Bytes forPeer(int version, Bytes body) {
-    return version >= SINCE_VERSION ? body : Bytes.wrap(strip(body.unwrap()));
-  }
-
-  /** An older peer's request or reply is plain, whatever it starts with. */
-  public static Bytes fromPeer(int version, Bytes body) {
-    return version >= SINCE_VERSION || body.size() > WireLimits.PRIVATE_BODY_MAX - EMPTY_SIZE
-        ? body
-        : Bytes.wrap(wrap(List.of(), body.unwrap()));
   }
 
   /** Refuses a name that no envelope can carry. */

@@ -151,7 +151,7 @@ public final class FrameDecoder {
     }
   }
 
-  /** Released nodes refuse a longer batch, and would close the node that has forwarded it. */
+  /** Nodes of 0.6.0 refuse a longer batch, and would close the node that has forwarded it. */
   private void checkBatch(@Nullable Issuer issuer, int length) throws WireException {
     int max = limits.max(MessageType.BATCH)
         - (issuer != null && issuer.isNamed() ? 0 : Issuer.NAMING_BYTES_MAX)

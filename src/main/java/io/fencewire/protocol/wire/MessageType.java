@@ -113,9 +113,7 @@ public enum MessageType {
 
   /** Whether a connection with this extension version has it. */
   public boolean isIn(int extensions) {
-    int since = id >= FRAGMENT.id ? 4 : 1;
-    return !isExtension()
-        || extensions >= (id >= UPLINK.id ? UplinkStatus.EXTENSIONS_SINCE : since);
+    return !isExtension() || extensions > 0;
   }
 
   /** The type with this id, or null if there is none. */

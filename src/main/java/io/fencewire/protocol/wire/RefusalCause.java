@@ -3,7 +3,7 @@ package io.fencewire.protocol.wire;
 import io.fencewire.peer.Failure;
 
 /**
- * Why a request was refused, where its {@link Failure} does not say. Released nodes know no further
+ * Why a request was refused, where its {@link Failure} does not say. The wire has no further
  * failure codes, so a cause travels as a fixed text in the reply. Only this class reads that text.
  */
 public enum RefusalCause {

@@ -6,8 +6,6 @@ import java.util.Map;
 
 /** The header that gives a request a deadline, and the question for its remaining time. */
 public final class RequestDeadlineFormat {
-  /** The first extension version whose nodes respect the header. */
-  public static final int SINCE_VERSION = 7;
 
   /** The responder asks on this topic, with the call id of the request. The caller's server replies with nanoseconds. */
   public static final String TOPIC = TopicMessage.OF_NODES + "deadline";

@@ -11,10 +11,10 @@ import java.util.Set;
 /**
  * The worker's side of a drain on one connection. It keeps requests that are on the wire at the close
  * from ending as "may have been processed". A caller learns from the {@link DrainNotice} which ones
- * were not begun. A released caller ignores the notice, so the close waits until it is quiet.
+ * were not begun. If it does not acknowledge the notice, the close waits until it is quiet.
  */
 public final class ConnectionDrain {
-  /** A released caller sends nothing for a second after NO_HANDLER. The close falls into that. */
+  /** A caller sends nothing for a second after NO_HANDLER. The close falls into that. */
   static final long QUIET_NANOS = 700_000_000L;
 
   private static final int TOPICS_MAX = 64;

@@ -46,12 +46,12 @@ public final class ConnectionRequests {
   private final RoundRobinQueue<Waiting> line = new RoundRobinQueue<>();
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
   private final Map<Long, TimedOut> timedOut = new HashMap<>();
-  private RequestSlots askedSlots = new RequestSlots(0);
+  private final RequestSlots askedSlots = new RequestSlots();
 
   private final Map<Long, Request> handled = new HashMap<>();
   private final RoundRobinQueue<Reply> urgentReplies = new RoundRobinQueue<>();
   private final RoundRobinQueue<Reply> longReplies = new RoundRobinQueue<>();
-  private RequestSlots handledSlots = new RequestSlots(0);
+  private final RequestSlots handledSlots = new RequestSlots();
   private long last;
 
   private final ConnectionDrain drain = new ConnectionDrain();
@@ -92,16 +92,10 @@ public final class ConnectionRequests {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // it is known by its identity
-  private record Asked(byte[] frame, Waiting what, long sentAt) {}
+  private record Asked(byte[] frame, Waiting what) {}
 
   /** A request that has ended here, and still has a slot at the peer. */
   private record TimedOut(String topic, int size, long until) {}
-
-  /** Sets the limits by the connection's extension version, before the first request. */
-  public void useVersion(int version) {
-    askedSlots = new RequestSlots(version);
-    handledSlots = new RequestSlots(version);
-  }
 
   // What we ask.
 
@@ -155,7 +149,7 @@ public final class ConnectionRequests {
       return false;
     }
     last = id;
-    asked.put(id, new Asked(frame, next, now));
+    asked.put(id, new Asked(frame, next));
     askedSlots.acquire(ask.topic(), next.size());
     return true;
   }
@@ -398,17 +392,13 @@ public final class ConnectionRequests {
   }
 
   /**
-   * The peer has closed the connection as unused. The requests that it has not read are sent again on
-   * a new connection.
-   *
-   * @param idleSince without a notice, the peer has read none that was sent after this time
+   * The peer has closed the connection as unused. The requests that its notice does not list are sent again on
+   * a new connection. Without a notice, all stay in doubt.
    */
-  public void endUnseen(OptionalLong idleSince) {
+  public void endUnseen() {
     List<Asked> unseen = new ArrayList<>();
     new LinkedHashMap<>(asked).forEach((id, one) -> {
-      if (begunByPeer != null
-          ? !begunByPeer.contains(id)
-          : idleSince.isPresent() && one.sentAt - idleSince.getAsLong() >= 0) {
+      if (begunByPeer != null && !begunByPeer.contains(id)) {
         unseen.add(one);
         asked.remove(id);
       }

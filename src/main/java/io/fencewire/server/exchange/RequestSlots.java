@@ -10,22 +10,15 @@ import io.fencewire.protocol.wire.WireLimits;
  * count them. The caller divides them among the topics, and the responder checks the upper bounds.
  */
 final class RequestSlots {
-  /** The slots of one topic. Before {@link #RESERVE_VERSION}, those of all topics together. */
+  /** The slots of one topic. The reserves for other topics come on top. */
   static final int SLOTS = 64;
 
   /** The same for the bytes of the bodies. */
   static final int BYTES = 1024 * 1024;
 
-  /** From this extension version on, the reserves come on top of those limits. */
-  static final int RESERVE_VERSION = 6;
-
   private static final int BODY = WireLimits.PRIVATE_BODY_MAX;
 
-  /** With an older peer, so many internal requests take no slot from applications. */
-  private static final int USUAL_INTERNAL = 2;
-
-  private final boolean isOlderPeer;
-  private final Pools application;
+  private final Pools application = new Pools(SLOTS, 2 * SLOTS, BYTES, 3 * BYTES);
   private final Pools internal = new Pools(SLOTS, SLOTS + 16, BYTES, BYTES + 2 * BODY);
 
   private record Pools(ReservedPool<String> slots, ReservedPool<String> bytes) {
@@ -34,31 +27,14 @@ final class RequestSlots {
     }
   }
 
-  RequestSlots(int version) {
-    isOlderPeer = version < RESERVE_VERSION;
-    application = isOlderPeer
-        ? new Pools(SLOTS - 8, SLOTS - 4, BYTES - 5 * BODY / 2, BYTES - BODY)
-        : new Pools(SLOTS, 2 * SLOTS, BYTES, 3 * BYTES);
-  }
-
   /** Whether the caller may send a request now. */
   boolean maySend(String topic, int size) {
     Pools pools = poolsOf(topic);
-    if (!isOlderPeer) {
-      return pools.slots.admits(topic, 1) && pools.bytes.admits(topic, size);
-    }
-    return mayAccept(topic, size)
-        && (isInternal(topic)
-            || (pools.slots.admits(topic, 1, Math.max(0, internal.slots.used() - USUAL_INTERNAL))
-                && pools.bytes.admits(topic, size, internal.bytes.used())));
+    return pools.slots.admits(topic, 1) && pools.bytes.admits(topic, size);
   }
 
   /** Whether the responder has room for a request. */
   boolean mayAccept(String topic, int size) {
-    if (isOlderPeer) {
-      return application.slots.used() + internal.slots.used() < SLOTS
-          && application.bytes.used() + internal.bytes.used() + size <= BYTES;
-    }
     Pools pools = poolsOf(topic);
     return pools.slots.fits(topic, 1) && pools.bytes.fits(topic, size);
   }

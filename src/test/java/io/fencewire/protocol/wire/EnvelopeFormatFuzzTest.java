@@ -53,12 +53,4 @@ class EnvelopeFormatFuzzTest {
     assertThat(Bytes.wrap(EnvelopeFormat.wrap(List.of(Map.entry("a", "ä")), new byte[] {'h', 'i'})))
         .hasToString(SAMPLE);
   }
-
-  @Test
-  void onlyOlderPeersExchangeBareBodies() {
-    Bytes envelope = Bytes.parse(SAMPLE);
-    assertThat(EnvelopeFormat.forPeer(4, envelope)).hasToString("6869");
-    assertThat(EnvelopeFormat.fromPeer(4, envelope)).hasToString(MARKER + "0000" + SAMPLE);
-    assertThat(EnvelopeFormat.fromPeer(5, EnvelopeFormat.forPeer(5, envelope))).isEqualTo(envelope);
-  }
 }

@@ -16,10 +16,8 @@ import io.fencewire.protocol.wire.Request;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The requests of one connection. */
@@ -28,11 +26,6 @@ class ConnectionRequestsTest {
 
   private final ConnectionRequests requests = new ConnectionRequests();
   private final List<Answer> answers = new ArrayList<>();
-
-  @BeforeEach
-  void useTheCurrentVersion() {
-    requests.useVersion(RequestSlots.RESERVE_VERSION);
-  }
 
   /** Writes one request at most. */
   private byte[] next(long now) {
@@ -205,17 +198,17 @@ class ConnectionRequestsTest {
   }
 
   @Test
-  void anIdleCloseProvesOnlyThatThePeerHasNotSeenRecentRequests() {
+  void anIdleCloseWithoutANoticeLeavesEverySentRequestInDoubt() {
     ask(1_000);
     ask(1_000, 0);
     next(500);
 
-    requests.endUnseen(OptionalLong.of(400));
+    requests.endUnseen();
     requests.end("ROTATION", frame -> false);
 
     assertThat(answers)
         .extracting(Answer::failure)
-        .containsExactly(Failure.NOT_CONNECTED, Failure.PEER_GONE);
+        .containsExactly(Failure.PEER_GONE, Failure.PEER_GONE);
   }
 
   @Test
@@ -225,7 +218,7 @@ class ConnectionRequestsTest {
     ask(1_000);
 
     requests.peerCloses(Set.of(2L));
-    requests.endUnseen(OptionalLong.of(0));
+    requests.endUnseen();
     assertThat(requests.isAsked(2)).isTrue();
     requests.end("ROTATION", frame -> false);
 

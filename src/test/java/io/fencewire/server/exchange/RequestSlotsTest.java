@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestSlotsTest {
   private static int fill(RequestSlots slots, String topic, int size) {
@@ -24,20 +24,18 @@ class RequestSlotsTest {
     return count;
   }
 
-  @ParameterizedTest
-  @CsvSource({"5, 56", "6, 64"})
-  void aLoneTopicGetsMostSlotsBesideAnInternalRequest(int version, int expected) {
-    RequestSlots slots = new RequestSlots(version);
+  @Test
+  void aLoneTopicGetsMostSlotsBesideAnInternalRequest() {
+    RequestSlots slots = new RequestSlots();
     slots.acquire(GroupMessage.TOPIC, 100);
 
-    assertThat(fill(slots, "slow", 100)).isEqualTo(expected);
+    assertThat(fill(slots, "slow", 100)).isEqualTo(64);
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 4, 100", "5, 1, 131072", "6, 25, 100", "6, 14, 131072"})
-  void slowTopicsLeaveRoomForAnotherAndNoneTakesTheInternalSlots(
-      int version, int topics, int size) {
-    RequestSlots slots = new RequestSlots(version);
+  @CsvSource({"25, 100", "14, 131072"})
+  void slowTopicsLeaveRoomForAnotherAndNoneTakesTheInternalSlots(int topics, int size) {
+    RequestSlots slots = new RequestSlots();
     IntStream.range(0, topics).forEach(n -> fill(slots, "slow" + n, size));
     assertThat(slots.maySend("quick", size)).isTrue();
 
@@ -45,12 +43,11 @@ class RequestSlotsTest {
     assertThat(slots.maySend(GroupMessage.TOPIC, WireLimits.PRIVATE_BODY_MAX)).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {5, 6})
-  void theResponderAcceptsInAnyOrderWhatTheCallerSends(int version) {
+  @Test
+  void theResponderAcceptsInAnyOrderWhatTheCallerSends() {
     for (int seed = 0; seed < 50; seed++) {
       Random random = new Random(seed);
-      RequestSlots caller = new RequestSlots(version);
+      RequestSlots caller = new RequestSlots();
       List<Map.Entry<String, Integer>> sent = new ArrayList<>();
       for (int n = 0; n < 1_000; n++) {
         String topic =
@@ -62,16 +59,12 @@ class RequestSlotsTest {
         }
       }
       Collections.shuffle(sent, random);
-      RequestSlots responder = new RequestSlots(version);
+      RequestSlots responder = new RequestSlots();
       for (Map.Entry<String, Integer> one : sent) {
         assertThat(responder.mayAccept(one.getKey(), one.getValue()))
             .as("seed %d", seed)
             .isTrue();
         responder.acquire(one.getKey(), one.getValue());
-      }
-      if (version == 5) {
-        assertThat(sent).hasSizeLessThanOrEqualTo(64);
-        assertThat(sent.stream().mapToInt(Map.Entry::getValue).sum()).isLessThanOrEqualTo(1 << 20);
       }
     }
   }
