@@ -327,7 +327,7 @@ final class HouseRules {
           "service.blob",
           "BlobAllocator BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobForwarder BlobKeeper BlobReplicator BlobServer"
               + " BlobService BlobSweeper BlobUpload BlobVerifier ContentAdapter DamagedBlobException GroupCopyChecker"
-              + " LedgerClient LegacyCopyClient ReferenceTracker SiblingCopier"),
+              + " LedgerClient ReferenceTracker SiblingCopier"),
       room(
           "api.subscription",
           "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"

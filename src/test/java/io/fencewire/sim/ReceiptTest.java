@@ -7,15 +7,8 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleQuestion;
-import io.fencewire.bus.message.SyncMessage.AckMode;
-import io.fencewire.bus.message.SyncMessage.AckQuery;
-import io.fencewire.bus.message.SyncMessage.AckReply;
-import io.fencewire.bus.message.SyncMessage.AckRequest;
-import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
-import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.service.history.RawSyncClient;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
@@ -67,31 +60,6 @@ class ReceiptTest {
     fillRule();
 
     assertThat(publish(peer)).isEqualTo(Receipt.NOT_STORED);
-  }
-
-  @Test
-  void aReleasedAuthorIsNotToldThatADeferredMessageIsReceived() {
-    start(false);
-    fillRule();
-    publish(hub);
-    ReplicaHost author = network.hosts.get(1);
-    AckRequest request = new AckRequest(
-        AckMode.RECEIVED,
-        List.of(new AckQuery(
-            TOPIC,
-            last.log(),
-            1,
-            List.of(new LogRange(last.log(), last.number(), last.number())))));
-    Promise<SyncReply> reply = Promise.promise();
-    app(author)
-        .after(
-            0,
-            () -> new RawSyncClient(app(author).peers(), SiteNetwork.id(hub))
-                .ask(0, request)
-                .onComplete(reply));
-    run(5);
-
-    assertThat(((AckReply) reply.future().result()).logs().get(0).received()).isEmpty();
   }
 
   private void fillRule() {

@@ -50,12 +50,6 @@ public sealed interface BlobMessage extends BusRecord {
     public static final FileCopies NONE = new FileCopies(0, false, 0, "");
   }
 
-  /** To the file service: asks a node of release 5 for the content in these questions. Answered with {@link ContentAcks}. */
-  record AskContent(PeerId holder, List<SyncMessage.AckQuery> logs) implements BlobMessage {}
-
-  /** The answers, in the order of the question. */
-  record ContentAcks(List<SyncMessage.AckDetails> logs) implements BlobMessage {}
-
   /**
    * A peer's encoded request, for the file service of another JVM. Answered with {@link DirectMessage.Handled}.
    *

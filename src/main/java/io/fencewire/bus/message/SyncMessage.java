@@ -256,10 +256,7 @@ public sealed interface SyncMessage extends BusRecord {
     /** The most ranges of one log, in a request and in each list of a reply. */
     public static final int RANGES_MAX = 16;
 
-    /** The first extension version that gives details, and vouches. */
-    public static final int DETAILS_SINCE = 7;
-
-    /** A request that all releases with acknowledgements understand. */
+    /** A request without details. */
     public AckRequest(AckMode mode, List<AckQuery> logs) {
       this(mode, logs, false, null);
     }
@@ -394,8 +391,6 @@ public sealed interface SyncMessage extends BusRecord {
    */
   record HubStateRequest(long epoch, long contentEpoch, long sequence, List<LogId> logs)
       implements SyncRequest {
-    /** The first extension version that may be asked. */
-    public static final int SINCE = 7;
 
     /** The most logs in a request, and the most further ones in its reply. */
     public static final int LOGS_MAX = 256;
@@ -436,10 +431,7 @@ public sealed interface SyncMessage extends BusRecord {
   record RedundancyFindings(List<String> findings) implements SyncMessage {}
 
   /** A hub asks another which consumer groups it has. */
-  record GroupsRequest() implements SyncRequest {
-    /** The first extension version that may be asked. */
-    public static final int SINCE = 6;
-  }
+  record GroupsRequest() implements SyncRequest {}
 
   /** The topic or pattern of each of those groups, by its name. */
   record GroupsReply(Map<String, String> selectors) implements SyncReply {
@@ -467,12 +459,6 @@ public sealed interface SyncMessage extends BusRecord {
       implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 96;
-
-    /** The first extension version that may be asked for selectors or dead letters. */
-    public static final int SELECTORS_SINCE = 6;
-
-    /** The same for the revision. */
-    public static final int REVISION_SINCE = 7;
 
     /** A request that may be sent to another node. */
     public OffsetRequest(
@@ -580,8 +566,6 @@ public sealed interface SyncMessage extends BusRecord {
   record HolderRequest(
       String topic, @Nullable String table, boolean mayWait, List<LogRange> lacking)
       implements SyncRequest {
-    /** The first extension version that knows {@link #before}. */
-    public static final int EARLIER_RUNS_SINCE = 6;
 
     /** The range that stands for the author's runs before this one. No log has that batch. */
     public static LogRange before(LogId run) {

@@ -25,8 +25,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the copies that other nodes ask for. An author or a hub asks through replication, which also acknowledges them. A gateway, and an
- * author of release 5, send a {@link BlobRequest.Keep}.
+ * Takes the copies that other nodes ask for. An author or a hub asks through replication, which also acknowledges them. A gateway
+ * sends a {@link BlobRequest.Keep}.
  */
 final class BlobKeeper {
   /** The copy has ended in due course, so the caller need not send it again. */

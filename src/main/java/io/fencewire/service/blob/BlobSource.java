@@ -33,7 +33,7 @@ final class BlobSource {
   private static final long NEIGHBOUR_BYTES_PER_MILLI = 64;
 
   /** The refusal of a node whose file service does not run. That node may still have the blob. */
-  static final String NO_SERVICE = "it runs a release without files, or is starting or stopping";
+  static final String NO_SERVICE = "it is starting or stopping";
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 

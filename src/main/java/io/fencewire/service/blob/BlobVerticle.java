@@ -106,7 +106,6 @@ public final class BlobVerticle extends VerticleBase {
         new BlobServer(node, store, fetcher, replicator, verifier, keeper, client, rights);
     BlobService service =
         new BlobService(node, store, allocator, fetcher, replicator, forwarder, server);
-    LegacyCopyClient legacy = new LegacyCopyClient(references, client);
 
     SiblingCopier siblings = new SiblingCopier(node, store, client, replicator);
     Consumer<BlobEntry> check = entry -> {
@@ -159,7 +158,7 @@ public final class BlobVerticle extends VerticleBase {
         node.bus()
             .listen(
                 node.bus().addresses().files(node.bus().jvm()),
-                message -> heard(message, server, service, legacy))
+                message -> heard(message, server, service))
             .completion());
   }
 
@@ -177,14 +176,11 @@ public final class BlobVerticle extends VerticleBase {
     });
   }
 
-  private static void heard(
-      Message<BusRecord> message, BlobServer server, BlobService service, LegacyCopyClient legacy) {
+  private static void heard(Message<BusRecord> message, BlobServer server, BlobService service) {
     Future<? extends BusRecord> reply;
     if (message.body() instanceof BlobMessage.SiblingRequest request) {
       reply =
           server.handle(request).map(answer -> DirectMessage.Handled.of(BlobCodec.encode(answer)));
-    } else if (message.body() instanceof BlobMessage.AskContent question) {
-      reply = legacy.ask(question);
     } else {
       reply = Future.succeededFuture(metrics(service.usageNow()));
     }

@@ -157,7 +157,7 @@ public final class HistoryVerticle extends VerticleBase {
     adapter = new DiscoveryAdapter(context, bus, peers, kind, millis, random);
     adapter.setGateway(isGateway);
     PeerRightsClient rights = new PeerRightsClient(bus, peers);
-    client = new SyncClient(bus, peers, rights, new ReplyWatchdog(vertx, bus, millis), millis);
+    client = new SyncClient(peers, rights, new ReplyWatchdog(vertx, bus, millis), millis);
     tables = new TableRegistry(
         vertx,
         journal == null ? null : new TableStore(journal.disk(), journal.guard(), journal.network()),

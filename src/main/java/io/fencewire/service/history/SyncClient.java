@@ -1,28 +1,15 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.FutureLoops;
-import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.BlobMessage;
-import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.bus.message.SyncMessage.AckMode;
-import io.fencewire.bus.message.SyncMessage.AckReply;
-import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
-import io.fencewire.bus.message.SyncMessage.GroupsRequest;
-import io.fencewire.bus.message.SyncMessage.HolderRequest;
-import io.fencewire.bus.message.SyncMessage.HubStateRequest;
-import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
@@ -30,14 +17,11 @@ import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
-import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.storage.engine.FilteredRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -50,25 +34,13 @@ final class SyncClient {
   /** The rest of the longest pull takes one round trip. */
   private static final int FRAGMENTS_IN_FLIGHT = ReplyFragmentBuffer.count(SyncMessage.PULL_BYTES);
 
-  /** No node changes its release faster. Asking for each request would slow every publish with copies. */
-  private static final long VERSION_MILLIS = 1_000;
-
-  private final NodeBus bus;
   private final PeerNetwork peers;
   private final PeerRightsClient rights;
   private final ReplyWatchdog watchdog;
   private final LongSupplier millis;
-  private final Map<PeerId, KnownVersion> versions = new BoundedMap<>(1_024, true);
-
-  private record KnownVersion(short extensions, long since) {}
 
   SyncClient(
-      NodeBus bus,
-      PeerNetwork peers,
-      PeerRightsClient rights,
-      ReplyWatchdog watchdog,
-      LongSupplier millis) {
-    this.bus = bus;
+      PeerNetwork peers, PeerRightsClient rights, ReplyWatchdog watchdog, LongSupplier millis) {
     this.peers = peers;
     this.rights = rights;
     this.watchdog = watchdog;
@@ -76,108 +48,6 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
-    if (command.request() instanceof AckRequest ack && ack.wantsDetails()) {
-      return extensionsOf(command.to().peer())
-          .compose(version -> version >= AckRequest.DETAILS_SINCE
-              ? sendPermitted(command)
-              : askOlderRelease(command, ack));
-    }
-    if (command.request() instanceof GroupsRequest) {
-      return sendSince(GroupsRequest.SINCE, command, "its release names no groups");
-    }
-    if (command.request() instanceof HubStateRequest) {
-      return sendSince(HubStateRequest.SINCE, command, "its release does not say what it has");
-    }
-    if (!(command.request() instanceof OffsetRequest ask)
-        || !(ask.wantsSelectors() || ask.wantsLetters() || ask.wantsRevision())) {
-      return sendAccepted(command);
-    }
-    return extensionsOf(command.to().peer())
-        .compose(version -> sendAccepted(
-            version >= OffsetRequest.REVISION_SINCE
-                ? command
-                : new SendRequest(
-                    command.to(),
-                    command.store(),
-                    version >= OffsetRequest.SELECTORS_SINCE
-                        ? new OffsetRequest(
-                            ask.rule(),
-                            ask.reader(),
-                            ask.logs(),
-                            ask.wantsSelectors(),
-                            ask.wantsLetters())
-                        : new OffsetRequest(ask.rule(), ask.reader(), ask.logs()))));
-  }
-
-  /** An older release acknowledges messages and content in separate requests. Their replies are joined into one. */
-  private Future<SyncReply> askOlderRelease(SendRequest command, AckRequest ack) {
-    if (ack.holder() != null) {
-      return Future.succeededFuture(
-          new SyncFailure(FailureKind.UNSUPPORTED, "its release vouches for no other hub"));
-    }
-    boolean hasFiles = ack.logs().stream().anyMatch(one -> !one.files().isEmpty());
-    boolean hasMessages = ack.logs().stream().anyMatch(one -> !one.messages().isEmpty());
-    Future<SyncReply> messages = sendPermitted(new SendRequest(
-        command.to(),
-        command.store(),
-        new AckRequest(hasMessages ? ack.mode() : AckMode.NOW, ack.logs())));
-    return !hasFiles
-        ? messages
-        : messages.compose(reply -> reply instanceof AckReply acks
-            ? bus.askHere(
-                    bus.addresses().files(bus.jvm()),
-                    new BlobMessage.AskContent(command.to().peer(), ack.logs()),
-                    LocalStoreClient.TIMEOUT_MILLIS,
-                    BlobMessage.ContentAcks.class)
-                .map(content -> new AckReply(
-                    acks.store(),
-                    acks.kind(),
-                    IntStream.range(0, acks.logs().size())
-                        .mapToObj(i -> acks.logs().get(i).with(content.logs().get(i)))
-                        .toList()))
-            : messages);
-  }
-
-  private Future<SyncReply> sendSince(int extensions, SendRequest command, String refusal) {
-    return extensionsOf(command.to().peer())
-        .compose(version -> version >= extensions
-            ? sendPermitted(command)
-            : Future.succeededFuture(new SyncFailure(FailureKind.UNSUPPORTED, refusal)));
-  }
-
-  private Future<Short> extensionsOf(PeerId peer) {
-    KnownVersion known = versions.get(peer);
-    if (known != null && millis.getAsLong() - known.since < VERSION_MILLIS) {
-      return Future.succeededFuture(known.extensions);
-    }
-    return peers
-        .request(
-            peer,
-            DirectMessage.EXTENSIONS_TOPIC,
-            Buffer.buffer(),
-            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
-        .map(reply -> {
-          versions.put(peer, new KnownVersion(reply.getUnsignedByte(0), millis.getAsLong()));
-          return reply.getUnsignedByte(0);
-        });
-  }
-
-  /** Sends a request whose fields the peer's version accepts. */
-  private Future<SyncReply> sendAccepted(SendRequest command) {
-    if (!(command.request() instanceof HolderRequest ask)) {
-      return sendPermitted(command);
-    }
-    int since = ask.isForEarlierRuns()
-        ? HolderRequest.EARLIER_RUNS_SINCE
-        : HandshakeSettings.HUB_EXTENSIONS;
-    return isBelow(command.to().peer(), since)
-        .compose(isOlder -> isOlder
-            ? Future.succeededFuture(
-                new SyncFailure(FailureKind.UNSUPPORTED, "its release names no such holders"))
-            : sendPermitted(command));
-  }
-
-  private Future<SyncReply> sendPermitted(SendRequest command) {
     return rights.hasReadRights()
         ? rights.find(command.to().peer()).compose(peer -> sendFiltered(command, peer.scope()))
         : exchange(command).map(SyncRequestFilter::withoutDenial);
@@ -193,14 +63,6 @@ final class SyncClient {
     return exchange(new SendRequest(command.to(), command.store(), part.request()))
         .map(reply ->
             part.toReply().apply(peer.isAll() ? reply : SyncRequestFilter.withoutDenial(reply)));
-  }
-
-  private Future<Boolean> isBelow(PeerId peer, int extensions) {
-    return peers
-        .peers()
-        .map(all -> all.stream()
-            .map(PeerStatus::connection)
-            .anyMatch(one -> one.peer().equals(peer) && one.traits().extensions() < extensions));
   }
 
   private Future<SyncReply> exchange(SendRequest command) {

@@ -172,7 +172,7 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
-  /** A peer has connected. It may have restarted, with another directory or release. */
+  /** A peer has connected. It may have restarted, with another directory. */
   public void connected(PeerId id) {
     waiters.heardFrom(id);
     AckPeerState old = peers.remove(id);

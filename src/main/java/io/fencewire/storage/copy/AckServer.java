@@ -303,7 +303,7 @@ public final class AckServer {
                 catalog.kind(),
                 request.logs().stream()
                     .map(query -> {
-                      LogAck ack = backlogs.withFreed(query, answer(source, query, request.mode()));
+                      LogAck ack = backlogs.withFreed(query, answer(source, query));
                       return request.wantsDetails()
                           ? ack.with(details.report(
                               query,
@@ -319,7 +319,7 @@ public final class AckServer {
     }
   }
 
-  private LogAck answer(PeerId source, AckQuery query, AckMode mode) {
+  private LogAck answer(PeerId source, AckQuery query) {
     BatchStore disk = store.disk();
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
     RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
@@ -328,16 +328,12 @@ public final class AckServer {
             .intersect(MessageRanges.toSet(query.messages()))
             .minus(fsynced)
             .isEmpty();
-    // An author of release 3 or 4 closes as soon as its messages are listed as received.
-    RangeSet received = disk != null && mode == AckMode.RECEIVED && isDeferred(query)
-        ? disk.storedMessages(query.log())
-        : received(query);
     return new LogAck(
         isRetained(query)
             && !skipsContent(query)
             && backlogs.hubsNeeding(query.topic(), query.log().author()).isEmpty(),
         isFinal(source, query) && !isWriting,
-        MessageRanges.toList(query.log(), served(query, received), first),
+        MessageRanges.toList(query.log(), served(query, received(query)), first),
         MessageRanges.toList(query.log(), served(query, fsynced), first),
         disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
   }
@@ -364,11 +360,6 @@ public final class AckServer {
         && gossip.wants(topic)
         && !backlogs.keepsOnlyOwn(topic)
         && gossip.retentionClass(topic) != RetentionClass.OTHERS;
-  }
-
-  private boolean isDeferred(AckQuery query) {
-    LogIndex log = store.signedLog(query.log());
-    return log != null && backlogs.isDeferred(log) && isRetained(query);
   }
 
   private RangeSet received(AckQuery query) {

@@ -216,7 +216,7 @@ final class StoreCopy {
     }
   }
 
-  /** The third release does not say. If it knows the log, a missing start is taken as evicted. */
+  /** A store with a floor from release 3 does not say. If it knows the log, a missing start is taken as evicted. */
   private long retainedFrom(LogAck ack) {
     if (ack.retainedFrom() > 0 || unconfirmedFrom > 1) {
       return ack.retainedFrom();

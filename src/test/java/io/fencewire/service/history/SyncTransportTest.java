@@ -211,7 +211,6 @@ class SyncTransportTest {
           return Buffer.buffer(SyncCodec.encodeFragment(fragment).unwrap());
         })));
     SyncClient client = new SyncClient(
-        asker.bus,
         asker.network,
         new PeerRightsClient(asker.bus, asker.network),
         new ReplyWatchdog(vertx, asker.bus, () -> 0),
