@@ -9,7 +9,7 @@ import io.vertx.core.VertxException;
  * {@link DeadLetter.Reason#FAILED}, and the next one follows. It also counts as the cause of another exception.
  *
  * <p>A batch that fails with it is delivered again in halves, and only a message that is rejected alone becomes a dead
- * letter. A group's hub of version 0.5.0 or earlier takes it for an ordinary failure, and retries the message.
+ * letter.
  */
 public final class MessageRejectedException extends VertxException {
   private static final long serialVersionUID = 1;

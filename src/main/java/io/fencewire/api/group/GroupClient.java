@@ -112,8 +112,7 @@ record GroupClient(NetworkPort network, GroupHubList hubs, Join join, LongSuppli
         reply.cause() instanceof PeerException failed ? failed.failure() : Failure.NOT_CONNECTED;
     return Future.failedFuture(
         failure == Failure.NO_HANDLER || failure == Failure.UNSUPPORTED
-            ? new IllegalStateException(
-                what + "it has no key 'groups', or runs a release without consumer groups")
+            ? new IllegalStateException(what + "it has no key 'groups'")
             : ApiAccess.get()
                 .peerException(
                     failure,

@@ -63,7 +63,8 @@ final class GroupCodec {
     if (message instanceof Join join) {
       TopicMessage.encode(join.group(), out.u8(1));
       TopicMessage.encode(join.selector(), out);
-      out.u16(join.batchSize()).u64(join.batchWaitMillis()).u8(join.takesRevocations() ? 1 : 0);
+      // A hub of 0.6.0 sends its revoked messages only after the last byte.
+      out.u16(join.batchSize()).u64(join.batchWaitMillis()).u8(1);
     } else if (message instanceof Poll poll) {
       TopicMessage.encode(poll.group(), out.u8(2));
       out.u64(poll.session())
@@ -79,7 +80,7 @@ final class GroupCodec {
           .u64(joined.session())
           .u64(joined.timeoutMillis())
           .u8(joined.hasStandbys() ? 1 : 0)
-          .u8(joined.takesFinalFailures() ? 1 : 0);
+          .u8(1); // an instance of 0.6.0 reports final failures only after this byte
     } else if (message instanceof Chunk chunk) {
       out.u8(4).u32(chunk.bytes().size()).bytes(chunk.bytes());
     } else if (message instanceof Rejected rejected) {
@@ -113,8 +114,7 @@ final class GroupCodec {
             TopicMessage.decode(in),
             TopicMessage.decode(in),
             (int) within(in.u16("batch size"), 1, DispatchPolicy.BATCH_SIZE_MAX, "batch size"),
-            within(in.u64("batch wait"), 0, 1L << 40, "batch wait"),
-            in.remaining() > 0 && in.flag("revocations"));
+            within(in.u64("batch wait"), 0, 1L << 40, "batch wait"));
       case 2 ->
         new Poll(
             TopicMessage.decode(in),
@@ -127,8 +127,7 @@ final class GroupCodec {
         new Joined(
             in.u64("session"),
             within(in.u64("timeout"), 1, 1L << 40, "timeout"),
-            in.remaining() > 0 && in.flag("standbys"),
-            in.remaining() > 0 && in.flag("final failures"));
+            in.flag("standbys"));
       case 4 -> new Chunk(in.bytes(in.u32("length"), "chunk"));
       case 5 -> new Rejected(in.constant(Rejection.values(), "rejection"), readText(in));
       case 6 -> readUpdate(in);
@@ -229,7 +228,6 @@ final class GroupCodec {
           .u32(message.body().length())
           .bytes(message.body().getBytes());
     }
-    // Release 4 ignores what follows the messages.
     call.issuers.forEach((author, issuer) -> {
       out.bytes(author.toBytes());
       if (issuer.isNamed()) {

@@ -457,10 +457,9 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     int bytes = GroupMessage.CALL_BYTES / (access.selector().length() > 64 ? 2 : 1);
     Seat member =
         new Seat(peer, issuer, new BatchLimit(join.batchSize(), bytes, join.batchWaitMillis()));
-    member.revoked = join.takesRevocations() ? List.of() : null;
     revocations.changed();
     return roster.join(session, member, now())
-        ? new Joined(session, options.retryPolicy().timeoutMillis(), standby != null, true)
+        ? new Joined(session, options.retryPolicy().timeoutMillis(), standby != null)
         : new Rejected(
             Rejection.UNAVAILABLE,
             "the group is at its limit of " + GroupRoster.MEMBERS_MAX + " instances");

@@ -439,7 +439,7 @@ public final class GroupInstance<T> implements Subscription {
       return new CallResult(call.content.id(), CallEnd.UNDECODABLE, undecodable.index(), why);
     }
     String why = FinalFailure.describe(problem);
-    if (call.session.takesFinalFailures && FinalFailure.isIn(problem)) {
+    if (FinalFailure.isIn(problem)) {
       if (call.content.messages().size() == 1) { // the hub splits a batch
         reportCall(call, FinalFailure.LOG_SUFFIX, problem);
       }

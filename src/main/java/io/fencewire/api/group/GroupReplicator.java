@@ -215,8 +215,7 @@ final class GroupReplicator {
         .map(reply -> {
           ((ReaderMessage.ReaderList) reply)
               .readers()
-              .forEach(changes ->
-                  hub.link.send(GroupStateCodec.encode(changes, hub.connector.version())));
+              .forEach(changes -> hub.link.send(GroupStateCodec.encode(changes)));
           return reply;
         });
   }
@@ -431,8 +430,6 @@ final class GroupReplicator {
     }
     if (!hasMergedForDrain(hub)) {
       return "it has not confirmed the offsets and dead letters yet";
-    } else if (hub.connector.lacksFsync()) {
-      return "it runs a release that can't confirm an fsync of the offsets and dead letters";
     }
     return hasFsyncedForDrain(hub) ? "" : "it has not fsynced the offsets and dead letters yet";
   }
@@ -450,7 +447,7 @@ final class GroupReplicator {
 
   /** Only a drain waits for the other hub's disk. */
   private boolean wantsFsync(HubExchange hub) {
-    return hasMergedForDrain(hub) && !hasFsyncedForDrain(hub) && !hub.connector.lacksFsync();
+    return hasMergedForDrain(hub) && !hasFsyncedForDrain(hub);
   }
 
   void resetDrain() {

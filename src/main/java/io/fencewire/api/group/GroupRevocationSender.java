@@ -110,7 +110,7 @@ final class GroupRevocationSender {
   private static void send(List<LogRange> revoked, GroupRoster roster) {
     Bytes encoded = GroupCodec.encodeRevoked(revoked);
     for (GroupRoster.Seat member : roster.members()) {
-      if (member.revoked != null && !member.revoked.equals(revoked)) {
+      if (!member.revoked.equals(revoked)) {
         member.revoked = revoked;
         member.send(encoded);
       }

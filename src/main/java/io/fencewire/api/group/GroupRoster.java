@@ -69,9 +69,8 @@ final class GroupRoster {
     /** Whether the hub holds its fetch, so that a call leaves at once. */
     boolean isFetching;
 
-    /** The revoked messages that it was last sent; null if its release can't read them. */
-    @Nullable
-    List<LogRange> revoked;
+    /** The revoked messages that it was last sent. */
+    List<LogRange> revoked = List.of();
 
     private final Map<Long, Assignment> calls = new LinkedHashMap<>();
     private final ArrayDeque<Bytes> outbox = new ArrayDeque<>();

@@ -23,7 +23,6 @@ final class GroupSession {
   final boolean isLocal;
   final long timeoutMillis;
   final boolean hasStandbys;
-  final boolean takesFinalFailures;
 
   /** The start of a call whose rest has not arrived. */
   Bytes partial = Bytes.EMPTY;
@@ -50,7 +49,6 @@ final class GroupSession {
     this.id = joined.session();
     this.timeoutMillis = joined.timeoutMillis();
     this.hasStandbys = joined.hasStandbys();
-    this.takesFinalFailures = joined.takesFinalFailures();
     this.sentAt = now;
     this.answeredAt = now;
     this.fetchAt = now;

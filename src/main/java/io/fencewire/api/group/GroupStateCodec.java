@@ -22,8 +22,6 @@ import java.util.function.Consumer;
 
 /** The bytes of the offsets, gaps, attempts and dead letters that one hub of a group sends to another. */
 final class GroupStateCodec {
-  /** The first extension version in which a start may have limits. */
-  static final int LIMITS_SINCE = 7;
 
   private static final int VERSION = 1;
 
@@ -38,12 +36,9 @@ final class GroupStateCodec {
     T read(ByteReader in) throws WireException;
   }
 
-  /** A hub of an older extension version would skip messages beyond the limits of a start, so it gets no such start. */
-  static Bytes encode(ReaderProgress state, int hubVersion) {
+  static Bytes encode(ReaderProgress state) {
     ByteWriter out = new ByteWriter(256).u8(VERSION).u64(state.generation());
-    ReaderStart own = state.start();
-    ReaderStart start =
-        own != null && own.limits() != null && hubVersion < LIMITS_SINCE ? null : own;
+    ReaderStart start = state.start();
     writeFlag(out, start != null);
     if (start != null) {
       out.u64(start.id()).u64(start.age());

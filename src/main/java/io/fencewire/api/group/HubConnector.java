@@ -27,11 +27,9 @@ final class HubConnector {
   private final NetworkPort network;
   private final GroupAccess access;
   private final PeerId hub;
-  // Whether its connection has shown a release with standbys, and the invitation key of its
-  // certificate.
+  // Whether its connection has shown the invitation key of its certificate.
   private boolean isIdentified;
   private @Nullable Issuer issuer;
-  private int version;
 
   HubConnector(NetworkPort network, GroupAccess access, PeerId hub) {
     this.network = network;
@@ -53,30 +51,17 @@ final class HubConnector {
         });
   }
 
-  /** Its extension version when it was last identified. */
-  int version() {
-    return version;
-  }
-
-  /** Whether it was last identified as a release that can't be asked for an fsync. */
-  boolean lacksFsync() {
-    return version < GroupMessage.FSYNC_SINCE;
-  }
-
+  /** The first request makes the connection. */
   private Future<Optional<Issuer>> identify() {
     return network
         .network()
         .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)
-        .map(reply -> {
-          version = reply.getUnsignedByte(0);
-          return version;
-        })
-        .compose(known -> known >= GroupMessage.STANDBY_SINCE
+        .compose(version -> version.getUnsignedByte(0) > 0
             ? GroupExchange.issuerOf(network, hub)
-            : refusal("it runs a release without standby hubs"));
+            : refusal("it is no Fencewire node"));
   }
 
-  /** After a failure the hub is identified again, because it may have restarted as another release or member. */
+  /** After a failure the hub is identified again, because it may have restarted as another member. */
   Future<Updated> send(Update update) {
     return network
         .requestEncoded(

@@ -23,12 +23,6 @@ public sealed interface GroupMessage {
   /** A hub remembers so many ranges of revoked messages. They fit one call. */
   int REVOKED_RANGES_MAX = 10_000;
 
-  /** The first extension version in which hubs exchange a group's state. */
-  int STANDBY_SINCE = 6;
-
-  /** The first extension version in which a hub fsyncs a group's state on request. */
-  int FSYNC_SINCE = 7;
-
   /** The most bytes of a group's state in one {@link Update}. */
   int PART_BYTES = 64 << 10;
 
@@ -40,14 +34,9 @@ public sealed interface GroupMessage {
     String group();
   }
 
-  /** Asks for a session. Before extension version 6, an instance can't read lists of revoked messages. */
-  record Join(
-      String group, String selector, int batchSize, long batchWaitMillis, boolean takesRevocations)
-      implements ToHub {
-    public Join(String group, String selector, int batchSize, long batchWaitMillis) {
-      this(group, selector, batchSize, batchWaitMillis, true);
-    }
-  }
+  /** Asks for a session. */
+  record Join(String group, String selector, int batchSize, long batchWaitMillis)
+      implements ToHub {}
 
   /**
    * Renews the lease, and reports results. It may be repeated.
@@ -68,10 +57,8 @@ public sealed interface GroupMessage {
    * The hub has opened a session.
    *
    * @param hasStandbys whether the group's hubs share their state, so that it does not matter which one the instance joins
-   * @param takesFinalFailures whether the hub knows {@link CallEnd#FAILED_FINALLY}, as each does from extension version 7 on
    */
-  record Joined(long session, long timeoutMillis, boolean hasStandbys, boolean takesFinalFailures)
-      implements GroupMessage {}
+  record Joined(long session, long timeoutMillis, boolean hasStandbys) implements GroupMessage {}
 
   /** A hub tells another its status, and sends it the next part of the group's changes, if there are any. For a drain, it asks for an fsync of all that is merged. */
   record Update(
@@ -188,7 +175,7 @@ public sealed interface GroupMessage {
     CRASHED,
     /** The call uses up no attempt. */
     HANDED_BACK,
-    /** The handler has failed, and a retry is useless. A hub before extension version 7 can't decode this. */
+    /** The handler has failed, and a retry is useless. */
     FAILED_FINALLY
   }
 }

@@ -51,7 +51,7 @@ class GroupCodecFuzzTest {
           "g", -1, Intent.DRAIN, 3, 9, List.of(new CallResult(1, CallEnd.UNDECODABLE, 2, "bad"))),
       new Poll(
           "g", 1, Intent.REPORT, 3, 9, List.of(new CallResult(1, CallEnd.FAILED_FINALLY, "gone"))),
-      new Joined(5, 6, true, true),
+      new Joined(5, 6, true),
       new GroupMessage.Update(
           "g", "orders", STATUS, new GroupMessage.StatePart(1, 2, 9, 3, Bytes.parse("ff00")), true),
       new GroupMessage.Update("billing", "orders", STATUS, null, false),
@@ -133,6 +133,15 @@ class GroupCodecFuzzTest {
     assertThat(refused).isBetween(1_000, 9_000);
   }
 
+  /** A node of 0.6.0 reads that byte as "takes revoked messages", or as "takes final failures". */
+  @Test
+  void aJoinAndItsReplyEndWithAOne() {
+    assertThat(GroupCodec.encode(new Join("g", "o", 2, 0)))
+        .hasToString("01" + "0167" + "016f" + "0200" + "00".repeat(8) + "01");
+    assertThat(GroupCodec.encode(new Joined(0, 0, false)))
+        .hasToString("03" + "00".repeat(17) + "01");
+  }
+
   @Test
   void aGroupsStateSurvivesTheCodecAndDamageIsAWireException() throws WireException {
     PeerId author = PeerId.of(new byte[32]);
@@ -167,11 +176,8 @@ class GroupCodecFuzzTest {
             11, true, List.of(new Attempts.Count(letter.id(), 1, 2, Attempts.Phase.SUSPECT))),
         List.of(new LogRange(log, 12, 13)),
         List.of(new RevocationMark(new LogRange(log, 5, 6), true, 3)));
-    Bytes encoded = GroupStateCodec.encode(state, GroupStateCodec.LIMITS_SINCE);
+    Bytes encoded = GroupStateCodec.encode(state);
     assertThat(GroupStateCodec.decode("orders", "g", encoded)).isEqualTo(state);
-    assertThat(GroupStateCodec.decode("orders", "g", GroupStateCodec.encode(state, 6))
-            .start())
-        .isNull();
     int refused = 0;
     for (int seed = 0; seed < 10_000; seed++) {
       try {

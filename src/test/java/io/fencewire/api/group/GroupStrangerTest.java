@@ -38,8 +38,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stranger speaks the protocol of groups to a real hub and a real instance, in an open network. */
 class GroupStrangerTest {
@@ -68,15 +66,14 @@ class GroupStrangerTest {
         .compose(reply -> GroupExchange.decode(Bytes.wrap(reply.getBytes()))));
   }
 
-  @ParameterizedTest
-  @CsvSource({"6,FAILED", "7,FAILED_FINALLY"})
-  void onlyAHubOfVersion7IsToldThatAFailureIsFinal(int version, CallEnd expected) {
+  @Test
+  void theHubIsToldThatAFailureIsFinal() {
     vertx.exceptionHandler(reported -> {});
     await(worker.network().connect(stranger.address()));
     MessageId id = await(stranger.network().publish("orders", Buffer.buffer("tea")));
     Bytes call = GroupCodec.encodeCall(new GroupCodec.GroupCall(
         1, List.of(new Message<>(id, "orders", Instant.EPOCH, Buffer.buffer("tea"))), Map.of()));
-    Buffer joined = bytes(new Joined(1, 60_000, false, true));
+    Buffer joined = bytes(new Joined(1, 60_000, false));
     Promise<CallResult> result = Promise.promise();
     await(stranger
         .network()
@@ -85,7 +82,7 @@ class GroupStrangerTest {
             request -> GroupExchange.decode(Bytes.wrap(request.body().getBytes()))
                 .map(message -> {
                   if (!(message instanceof Poll poll)) {
-                    return joined.getBuffer(0, joined.length() - (version == 6 ? 1 : 0));
+                    return joined;
                   }
                   poll.results().forEach(result::tryComplete);
                   boolean isFirst = poll.intent() == Intent.FETCH && poll.received() == 0;
@@ -100,7 +97,7 @@ class GroupStrangerTest {
             new ConsumerOptions().setHubs(stranger.identity()),
             order -> Future.failedFuture(
                 new FileTransferException(FileTransferException.Reason.NOT_FOUND, "gone"))));
-    assertThat(await(result.future()).end()).isEqualTo(expected);
+    assertThat(await(result.future()).end()).isEqualTo(CallEnd.FAILED_FINALLY);
   }
 
   @Test
