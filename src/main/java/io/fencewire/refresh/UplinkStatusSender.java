@@ -70,7 +70,7 @@ final class UplinkStatusSender {
   List<ConnectionToken> untold() {
     return peers.live().stream()
         .filter(peer -> peer.isEdge() && !peer.isDialled() && !peer.toldStatus().equals(status))
-        .filter(peer -> peer.connection().traits().extensions() >= UplinkStatus.EXTENSIONS_SINCE)
+        .filter(peer -> peer.connection().traits().hasExtensions())
         .map(Peer::token)
         .toList();
   }

@@ -31,10 +31,7 @@ public record HandshakeSettings(
   public static final int EXTENSION_VERSION = 8;
 
   /** The oldest version that a peer with extensions may have. */
-  public static final int EXTENSION_VERSION_OLDEST = 7;
-
-  /** The first version in which an edge node relies on its hubs. */
-  public static final int HUB_EXTENSIONS = 5;
+  static final int EXTENSION_VERSION_OLDEST = 7;
 
   /** A peer with an older version is treated as if it had no extensions. */
   static final int EXTENSION_VERSION_MIN = 2;

@@ -14,9 +14,6 @@ import java.util.List;
 public record UplinkStatus(boolean isStalled, boolean lacksHub, List<PeerId> linkedHubs)
     implements WireMessage {
 
-  /** The first version of the wire extensions that has it. */
-  public static final int EXTENSIONS_SINCE = 7;
-
   /** The limit of linked hubs. */
   public static final int HUBS_MAX = 8;
 

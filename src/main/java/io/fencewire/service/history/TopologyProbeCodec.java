@@ -26,7 +26,6 @@ final class TopologyProbeCodec {
    * The reply to a probe.
    *
    * @param isJoining whether it is about to get another peer
-   * @param kind FULL from a released node
    */
   record ProbeReply(boolean hasOtherPeers, boolean isReplica, boolean isJoining, NodeKind kind) {}
 

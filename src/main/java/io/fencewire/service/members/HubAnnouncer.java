@@ -108,7 +108,7 @@ final class HubAnnouncer {
               if (url.cause() instanceof PeerException failure
                   && failure.failure() != Failure.REFUSED) {
                 LOG.debug("a hub has not told its URL, and is asked again: {}", failure.toString());
-              } else { // release 5 refuses the question
+              } else { // a refusal is final
                 exchange.answered(hub, url.result());
               }
             }));

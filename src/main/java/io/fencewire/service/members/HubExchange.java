@@ -132,7 +132,7 @@ final class HubExchange {
   @Nullable
   HubReport next(PeerId peer) {
     Link link = linkTo(peer);
-    if (link == null || link.connection.traits().extensions() < HubReport.EXTENSIONS_SINCE) {
+    if (link == null || !link.connection.traits().hasExtensions()) {
       return null;
     }
     boolean isHub = isReported(state.self());

@@ -16,8 +16,6 @@ import java.util.List;
  * @param roles those whose hubs the sender wants to know
  */
 record HubReport(List<String> roles, List<KnownHub> hubs) {
-  /** The first version of the wire extensions that has it. */
-  static final int EXTENSIONS_SINCE = 6;
 
   /** The limit of hubs in one report. */
   static final int HUBS_MAX = 2 * HubDirectory.HUBS_MAX;

@@ -30,7 +30,7 @@ final class MemberCodec {
   /** The owner asks for a page of the nodes that were met. */
   static final int NODES = 3;
 
-  /** The owner asks for a page of their profiles, since extension version 5. An empty one is the last. */
+  /** The owner asks for a page of their profiles. An empty one is the last. */
   static final int PROFILES = 4;
 
   /** The same for the claims of dead letters, by their hashes, after the hash of the request. */
@@ -39,7 +39,7 @@ final class MemberCodec {
   /** A {@link HubReport}, which has a layout of its own. */
   static final int HUBS = 6;
 
-  /** Asks a hub for its own URL, since extension version 7. The request has only this byte. The reply is empty if there is none. */
+  /** Asks a hub for its own URL. The request has only this byte. The reply is empty if there is none. */
   static final int URL = 7;
 
   static final int LETTERS_PER_PAGE = 256;

@@ -149,7 +149,7 @@ final class CircuitRouter {
   }
 
   private Future<HubReferral> referral(PeerId caller, PeerId target) {
-    return ifTrue(otherHubs.serves(caller), caller)
+    return ifTrue(Future.succeededFuture(otherHubs.serves(caller)), caller)
         .compose(checked -> otherHubs.locate(caller, target));
   }
 

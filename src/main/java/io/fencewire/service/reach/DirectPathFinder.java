@@ -34,9 +34,6 @@ import org.slf4j.LoggerFactory;
 final class DirectPathFinder {
   private static final Logger LOG = LoggerFactory.getLogger(DirectPathFinder.class);
 
-  /** The first extension version with these requests. */
-  static final int VERSION = 6;
-
   static final int ATTEMPTS_MAX = 32;
 
   /** How long a new stream waits for an attempt at most. One that fails takes 3 s; only a slow handshake takes longer. */
@@ -241,8 +238,8 @@ final class DirectPathFinder {
         cancel();
         return Future.succeededFuture();
       }
-      if (relayed.traits().extensions() < VERSION) {
-        return Future.failedFuture("the peer runs an earlier release");
+      if (!relayed.traits().hasExtensions()) {
+        return Future.failedFuture("the peer has no extensions");
       }
       Future<List<LocalAddress>> local = onDemand.localAddresses();
       Future<@Nullable SocketEnds> ends = neighbours
@@ -250,7 +247,7 @@ final class DirectPathFinder {
           .compose(all -> {
             toRelay = all.stream()
                 .filter(one -> !one.address().isThrough() && one.direction() == Direction.OUTBOUND)
-                .filter(one -> one.traits().extensions() >= VERSION)
+                .filter(one -> one.traits().hasExtensions())
                 .findFirst()
                 .orElse(null);
             return endsOf(toRelay);

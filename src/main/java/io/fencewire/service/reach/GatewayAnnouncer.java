@@ -88,9 +88,7 @@ final class GatewayAnnouncer {
   }
 
   private void send(PeerConnection to, String topic, Buffer body) {
-    if (to.traits().extensions() >= NeighbourClient.SITES_VERSION
-        && !body.equals(confirmed.get(to))
-        && inFlight.add(to)) {
+    if (to.traits().hasExtensions() && !body.equals(confirmed.get(to)) && inFlight.add(to)) {
       confirmed.remove(to);
       network.request(to.peer(), topic, body).onComplete(reply -> {
         inFlight.remove(to);

@@ -51,10 +51,8 @@ final class HubLocator {
   }
 
   /** Whether it asks for this caller. */
-  Future<Boolean> serves(PeerId caller) {
-    return isOwnEdge.test(caller)
-        ? neighbours.hasVersion(caller, HubReferral.VERSION)
-        : Future.succeededFuture(false);
+  boolean serves(PeerId caller) {
+    return isOwnEdge.test(caller);
   }
 
   /** Completes at the first hub that has the target, or else when all have answered or are late. */

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param denials the hubs that don't
  */
 record HubReferral(List<PeerRoute> routes, List<PeerId> denials) {
-  /** The first extension version with referrals. */
-  static final int VERSION = 7;
 
   HubReferral {
     routes = List.copyOf(routes);

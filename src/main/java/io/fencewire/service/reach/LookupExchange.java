@@ -10,7 +10,6 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -155,9 +154,7 @@ final class LookupExchange {
   }
 
   void connected(PeerConnection connection) {
-    if (kind == NodeKind.EDGE
-        && NeighbourClient.isNeighbour(connection)
-        && connection.traits().extensions() >= HandshakeSettings.HUB_EXTENSIONS) {
+    if (kind == NodeKind.EDGE && NeighbourClient.isNeighbour(connection)) {
       registrations.putIfAbsent(connection, new Registration());
       register();
     }

@@ -30,12 +30,6 @@ final class NeighbourClient {
   /** The topic of reach requests. */
   static final String TOPIC = TopicMessage.OF_NODES + "reach";
 
-  /** The lowest extension version that supports reach requests. */
-  private static final int EXTENSION_VERSION = 3;
-
-  /** The lowest one that releases circuits, and knows gateways. */
-  static final int SITES_VERSION = 5;
-
   private static final int FEW = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -141,20 +135,11 @@ final class NeighbourClient {
         .toList();
   }
 
-  /** Whether a peer is connected with this extension version, or a later one. */
-  Future<Boolean> hasVersion(PeerId peer, int version) {
-    return connectionsOf(peer)
-        .map(all -> all.stream().anyMatch(one -> one.traits().extensions() >= version));
-  }
-
-  /** Asks a neighbour to close its idle circuit to a peer. Fails if its version does not know that. */
+  /** Asks a neighbour to close its idle circuit to a peer. Completes with whether it does, and never fails. */
   Future<Boolean> release(PeerId neighbour, PeerId peer) {
-    return hasVersion(neighbour, SITES_VERSION)
-        .compose(isKnown -> isKnown
-            ? ask(neighbour, ReachRequestCodec.RELEASE.of(peer))
-                .map(ReachRequestCodec::isYes)
-                .otherwise(false)
-            : Future.failedFuture("the peer can't release circuits"));
+    return ask(neighbour, ReachRequestCodec.RELEASE.of(peer))
+        .map(ReachRequestCodec::isYes)
+        .otherwise(false);
   }
 
   /** Whether a peer has a responsive connection. The servers confirm a cached one: it may be closing. */
@@ -215,7 +200,7 @@ final class NeighbourClient {
   }
 
   static boolean isNeighbour(PeerConnection live) {
-    return !live.address().isThrough() && live.traits().extensions() >= EXTENSION_VERSION;
+    return !live.address().isThrough() && live.traits().hasExtensions();
   }
 
   /** A peer's listen address, as known from its direct connection. */

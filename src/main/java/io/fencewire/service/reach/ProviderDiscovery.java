@@ -254,9 +254,7 @@ final class ProviderDiscovery {
   private static boolean isUnqueryable(PeerStatus peer, Ask ask) {
     return peer.state() == ConnectionState.LIVE
         && peer.connection().traits().hasExtensions()
-        && (ask == Ask.OFF
-            || (!NeighbourClient.isNeighbour(peer)
-                && !peer.connection().address().isThrough()));
+        && ask == Ask.OFF;
   }
 
   private final class RunningSearch implements ProviderSearch.Port {

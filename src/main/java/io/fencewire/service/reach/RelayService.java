@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -41,9 +40,6 @@ final class RelayService {
 
   /** How many of them one peer may have. */
   static final int RESERVED_PER_PEER = 2;
-
-  /** The first extension version with reserved circuits. */
-  static final int RESERVE_VERSION = 6;
 
   /** The reset code of a circuit that a limit has refused. */
   static final long FULL = 1;
@@ -280,21 +276,18 @@ final class RelayService {
     }
 
     /**
-     * Asks the caller to close it, or else the target if the caller is of an earlier release. It never
+     * Asks the caller to close it. It never
      * fails: without an answer the circuit stays, and its successor is told to retry.
      */
     private Future<Boolean> release() {
       isReleasing = true;
-      return port.release(from.peer(), target())
-          .recover(unsupported -> port.release(Objects.requireNonNull(to).peer(), from.peer()))
-          .otherwise(false)
-          .andThen(closes -> {
-            if (!closes.result()) {
-              keep();
-            } else if (circuits.contains(this) && !isEnding) {
-              timer.arm(TIMEOUT_MILLIS, this::keep);
-            }
-          });
+      return port.release(from.peer(), target()).otherwise(false).andThen(closes -> {
+        if (!closes.result()) {
+          keep();
+        } else if (circuits.contains(this) && !isEnding) {
+          timer.arm(TIMEOUT_MILLIS, this::keep);
+        }
+      });
     }
 
     private void keep() {

@@ -472,14 +472,10 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  /** Opens a stream that a neighbour relays to a peer. An older relay has only one kind of circuit. */
+  /** Opens a stream that a neighbour relays to a peer. */
   Future<PeerStream> openCircuit(PeerId relay, PeerId peer, boolean isInternal) {
-    Future<Boolean> isMarked = isInternal
-        ? neighbours.hasVersion(relay, RelayService.RESERVE_VERSION)
-        : Future.succeededFuture(false);
-    return isMarked
-        .compose(marks ->
-            network.openStream(relay, marks ? ReachVerticle.INTERNAL_PASS : ReachVerticle.PASS))
+    return network
+        .openStream(relay, isInternal ? ReachVerticle.INTERNAL_PASS : ReachVerticle.PASS)
         .map(stream -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
           return stream;

@@ -34,6 +34,7 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
@@ -87,7 +88,7 @@ class HubExchangeTest {
   private static HubExchange connect(PolicyState state, MemberNode peer, Direction direction) {
     HubExchange exchange = new HubExchange(state, null);
     state.met(peer);
-    exchange.connected(connection(peer, direction, HubReport.EXTENSIONS_SINCE));
+    exchange.connected(connection(peer, direction, HandshakeSettings.EXTENSION_VERSION));
     return exchange;
   }
 
@@ -148,8 +149,8 @@ class HubExchangeTest {
     assertThat(Objects.requireNonNull(exchange.next(MEMBER.identity())).hubs())
         .extracting(KnownHub::node)
         .containsExactlyInAnyOrder(ONE, TWO);
-    exchange.connected(connection(MEMBER, Direction.INBOUND, HubReport.EXTENSIONS_SINCE - 1));
-    assertThat(exchange.next(MEMBER.identity())).as("a released peer").isNull();
+    exchange.connected(connection(MEMBER, Direction.INBOUND, 0));
+    assertThat(exchange.next(MEMBER.identity())).as("a plain peer").isNull();
   }
 
   @Test
@@ -161,9 +162,9 @@ class HubExchangeTest {
     Stream.of(newHub, oldHub, device).forEach(state -> state.followHubs(ROLE.name()));
     newHub.met(ONE);
     HubExchange atNew = new HubExchange(newHub, url.url());
-    atNew.connected(connection(ONE, Direction.OUTBOUND, HubReport.EXTENSIONS_SINCE));
+    atNew.connected(connection(ONE, Direction.OUTBOUND, HandshakeSettings.EXTENSION_VERSION));
     HubExchange atOld = connect(oldHub, TWO, Direction.INBOUND);
-    atOld.connected(connection(MEMBER, Direction.INBOUND, HubReport.EXTENSIONS_SINCE));
+    atOld.connected(connection(MEMBER, Direction.INBOUND, HandshakeSettings.EXTENSION_VERSION));
 
     atOld.received(TWO.identity(), sent(atNew, ONE));
     atOld.noteAddresses();
