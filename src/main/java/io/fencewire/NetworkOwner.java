@@ -82,7 +82,7 @@ public final class NetworkOwner {
   /**
    * Creates a network of the given policy format, and its folder. Move {@code root.key} from there to a safe place.
    *
-   * @param format 2 has read rights and templates, and 3 also enrollers. 1 also admits nodes of the third release
+   * @param format 2 has read rights and templates, and 3 also enrollers
    */
   public static Future<String> create(
       Vertx vertx, String folder, String name, int format, String... bootstrap) {
@@ -537,16 +537,14 @@ public final class NetworkOwner {
   }
 
   /**
-   * Changes the policy to format 2. Nodes of the third release are refused from then on. Unless it is forced, it
-   * fails while such nodes or silent ones are known, and lists them.
+   * Changes the policy to format 2, which has read rights.
    */
   public Future<OwnerReport> upgrade() {
     return folder.run(options, (store, session) -> session.upgrade());
   }
 
   /**
-   * Changes the policy to format 2 or 3, unless it has that or a later one. Format 3 has enrollers, and refuses the nodes of 0.5.0
-   * and earlier. Unless it is forced, it fails while the hubs' device list has such nodes, and names them.
+   * Changes the policy to format 2 or 3, unless it has that or a later one. Format 3 has enrollers.
    */
   public Future<OwnerReport> upgrade(int format) {
     return format == 2

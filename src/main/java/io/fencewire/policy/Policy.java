@@ -33,12 +33,6 @@ public final class Policy {
   /** The patterns of a right to all topics. */
   public static final List<String> EVERYTHING = List.of("*");
 
-  /** The first version of the wire extensions whose nodes know format 2. */
-  public static final int FORMAT_2_EXTENSIONS = 5;
-
-  /** The same for format 3. */
-  public static final int FORMAT_3_EXTENSIONS = 7;
-
   /** The built-in role of format 3 whose invitations only permit to apply to an enroller. */
   public static final String APPLICANT_ROLE = "applicant";
 
@@ -278,11 +272,6 @@ public final class Policy {
   /** 1, 2 or 3. */
   public int format() {
     return content.format();
-  }
-
-  /** The first version of the wire extensions whose nodes know its format; 0 for format 1. */
-  public int extensionsMin() {
-    return format() == 1 ? 0 : format() == 2 ? FORMAT_2_EXTENSIONS : FORMAT_3_EXTENSIONS;
   }
 
   boolean knowsLevels() {

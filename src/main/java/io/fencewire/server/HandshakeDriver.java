@@ -229,7 +229,7 @@ final class HandshakeDriver {
   private boolean closeIfNoMember(ServerConnection connection, long now) {
     String refusal = members.isApplicant(connection) ? null : members.refusal(connection);
     if (refusal != null) {
-      closer.close(connection, members.refusalReason(connection), refusal, now);
+      closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
     }
     return refusal != null;
   }
@@ -275,7 +275,7 @@ final class HandshakeDriver {
     AuthenticatedPeer proven = connection.handshake().proven();
     String refusal = members.refusal(connection);
     if (refusal != null) {
-      closer.close(connection, members.refusalReason(connection), refusal, now);
+      closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
       return;
     }
     if (!checkAdmission(proven.peer(), connection, now)) {

@@ -25,7 +25,6 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Issuer;
-import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
@@ -185,16 +184,8 @@ final class MemberGate {
     return policy != null
         && connection.direction() == Direction.INBOUND
         && !peer.isApplying
-        && knowsFormat(connection, policy)
+        && hasExtensions(connection)
         && policy.isApplicant(connection.handshake().proven().peer(), peer.issuer);
-  }
-
-  /** The reason that goes with a {@link #refusal}. A node of 0.5.0 logs from it that it is too old. */
-  CloseReason refusalReason(ServerConnection connection) {
-    Policy policy = state == null ? null : state.forHandshake().policy();
-    return policy != null && policy.format() > 2 && !knowsFormat(connection, policy)
-        ? CloseReason.OUTDATED_VERSION
-        : CloseReason.NOT_ADMITTED;
   }
 
   /** Looks an authenticated peer up in the policy, so that the log can name it. */
@@ -216,14 +207,10 @@ final class MemberGate {
     Authorizer authorizer = state.forHandshake();
     MemberStatus member = authorizer.member(proven.peer(), connection.membership().issuer);
     connection.membership().status = member;
-    if (!MessageType.POLICY.isIn(proven.traits().extensions())) {
+    if (!hasExtensions(connection)) {
       return "it lacks the extensions of a private network";
     }
     Policy policy = authorizer.policy();
-    if (policy != null && !knowsFormat(connection, policy)) {
-      return "the network has policy format " + policy.format()
-          + ", which needs a newer release of Fencewire";
-    }
     PeerMembership peer = connection.membership();
     if (peer.isApplying
         && (connection.direction() == Direction.INBOUND
@@ -256,8 +243,8 @@ final class MemberGate {
     };
   }
 
-  private static boolean knowsFormat(ServerConnection connection, Policy policy) {
-    return connection.handshake().proven().traits().extensions() >= policy.extensionsMin();
+  private static boolean hasExtensions(ServerConnection connection) {
+    return connection.handshake().proven().traits().hasExtensions();
   }
 
   /** A peer is admitted. */
@@ -310,7 +297,6 @@ final class MemberGate {
     PeerMembership peer = connection.membership();
     if (policy != null
         && policy.version().isAfter(peer.version)
-        && knowsFormat(connection, policy)
         && !Objects.requireNonNull(state).isFork(peer.version)) {
       peer.version = policy.version();
       peer.hasSentFork = false;

@@ -182,7 +182,7 @@ final class PeerServer {
         members.sendPolicy(connection);
         String refusal = members.refusal(connection);
         if (refusal != null) {
-          closer.close(connection, members.refusalReason(connection), refusal, now);
+          closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
         } else {
           members.noteTopics(connection);
           exchanges.revoke(connection);

@@ -64,7 +64,7 @@ public final class NetworkCommand {
               paramLabel = "N",
               defaultValue = "1",
               description =
-                  "The policy format. Choose 2, for read rights, or 3, for enrollers too. The default, 1, also admits nodes of the third release.")
+                  "The policy format. Choose 2, for read rights, or 3, for enrollers too. Default: 1.")
           int format,
       @Option(
               names = "--hub-role",
@@ -192,7 +192,7 @@ public final class NetworkCommand {
   @Command(
       name = "upgrade",
       description =
-          "Changes the policy to format 2, which has read rights, and shuts out nodes of release 3. Format 3 also has enrollers, and shuts out nodes of 0.5.0. So it fails while a node may run such a release, and lists those nodes.",
+          "Changes the policy to format 2, which has read rights, or to format 3, which also has enrollers.",
       mixinStandardHelpOptions = true)
   void upgrade(
       @Mixin OwnerPeersMixin owner,
@@ -204,8 +204,7 @@ public final class NetworkCommand {
           int format,
       @Option(
               names = "--force",
-              description =
-                  "Upgrade all the same, if at least one node that the command can dial knows the format.")
+              description = "Has no effect, because every node reads each format.")
           boolean force)
       throws IOException {
     int present = owner.run(owner.options(), NetworkOwner::format);

@@ -1,12 +1,10 @@
 package io.fencewire.service.members;
 
-import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.EnrolledDevice;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.common.EnumNames;
-import io.fencewire.peer.DeviceState;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -17,7 +15,6 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Issuer;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,11 +33,6 @@ public final class FleetSession {
   public static final int MEMBERS_MAX = 50_000;
 
   private static final int NAMED_MAX = 20;
-
-  /** Hubs that have just started need up to this long to meet and to share their device lists. */
-  private static final long SHARING_SECONDS = 60;
-
-  private static final long POLL_MILLIS = 2_000;
 
   private final OwnerSession session;
   private final OwnerStore store;
@@ -83,111 +75,13 @@ public final class FleetSession {
         + (texts.size() > NAMED_MAX ? "\n  and " + (texts.size() - NAMED_MAX) + " more" : "");
   }
 
-  /** Changes to format 3, unless that may shut members out. */
+  /** Changes to format 3. */
   public Future<OwnerReport> upgrade() {
     PolicyEditor draft = writer.draft().upgrade(store.addresses()).delegate();
     return writer
         .connect()
-        .compose(done -> store.policy().format() > 2 ? Future.succeededFuture() : checkReleases())
         .compose(done -> writer.publish(draft, List.of()))
         .compose(done -> session.finish());
-  }
-
-  private Future<Void> checkReleases() {
-    List<String> outdated = new ArrayList<>();
-    List<String> silentHubs = new ArrayList<>();
-    return owner
-        .publisher()
-        .awaitDials()
-        .compose(dialled -> owner.publisher().client().connections())
-        .compose(all -> {
-          if (all.stream()
-              .noneMatch(one -> one.traits().extensions() >= Policy.FORMAT_3_EXTENSIONS)) {
-            throw new IllegalStateException(
-                "nothing was changed: no member that can be dialled reads policy format 3. Update the hubs first");
-          }
-          all.stream()
-              .filter(one -> one.traits().extensions() < Policy.FORMAT_3_EXTENSIONS)
-              .forEach(one -> outdated.add("'" + owner.member(one.peer()).name() + "' ("
-                  + one.peer() + ") runs 0.5.0 or earlier"));
-          return (outdated.isEmpty() && !options.isForce()
-                  ? awaitSharedLists()
-                  : Future.<Void>succeededFuture())
-              .compose(waited -> listOutdated(outdated, silentHubs))
-              .otherwise(problem -> {
-                outdated.add(
-                    "the releases of the devices are unknown, because " + problem.getMessage());
-                return null;
-              });
-        })
-        .map(listed -> {
-          if (!outdated.isEmpty() && !options.isForce()) {
-            throw new IllegalStateException(
-                "nothing was changed: policy format 3 would shut out the nodes of 0.5.0 and earlier:"
-                    + some(outdated)
-                    + "\nUpdate and start them, take those that are gone off the device list, or force it");
-          }
-          if (!silentHubs.isEmpty() && !options.isForce()) {
-            throw new IllegalStateException(
-                "nothing was changed: these hubs have not shared their device lists within "
-                    + SHARING_SECONDS
-                    + " s, so the releases of their devices are unknown:" + some(silentHubs)
-                    + "\nStart them and check that the hubs reach each other, or remove those that are gone. Then repeat the command");
-          }
-          if (!silentHubs.isEmpty()) {
-            warn("the releases of the devices of these hubs are unknown:" + some(silentHubs));
-          }
-          if (!outdated.isEmpty()) {
-            warn(
-                "nodes of 0.5.0 and earlier are shut out until they are updated, and get no update through this network:"
-                    + some(outdated));
-          }
-          return null;
-        });
-  }
-
-  private Future<Void> awaitSharedLists() {
-    long until = owner.now() + SHARING_SECONDS * 1_000_000_000L;
-    return FutureLoops.repeat(() -> owner
-        .publisher()
-        .client()
-        .network()
-        .devices(new DeviceQuery().setPageSize(1))
-        .compose(page -> page.isComplete() || owner.now() - until >= 0
-            ? Future.succeededFuture(false)
-            : FutureLoops.delay(owner.vertx(), POLL_MILLIS).map(true)));
-  }
-
-  /** Every release that reports its version reads format 3. */
-  private Future<Void> listOutdated(List<String> outdated, List<String> silentHubs) {
-    DeviceQuery query =
-        new DeviceQuery().setOrder(DeviceQuery.Order.NAME, false).setPageSize(DeviceQuery.PAGE_MAX);
-    return FutureLoops.repeat(() -> owner
-        .publisher()
-        .client()
-        .network()
-        .devices(query)
-        .map(page -> {
-          page.devices().stream()
-              .filter(one -> one.identity().isPresent() && one.version().isEmpty())
-              .forEach(
-                  one -> outdated.add("'" + one.name() + "' (" + one.identity().orElseThrow()
-                      + ") has never reported a version, as nodes of 0.5.0 don't"));
-          page.next().ifPresent(query::setAfter);
-          if (page.next().isEmpty()) {
-            page.toJson().getJsonArray("hubs").stream()
-                .map(JsonObject.class::cast)
-                .filter(hub -> !hub.getBoolean("isCurrent"))
-                .forEach(hub -> silentHubs.add("hub '"
-                    + Objects.requireNonNullElse(hub.getString("name"), hub.getString("peer"))
-                    + "': " + hub.getString("problem")));
-          }
-          if (page.next().isEmpty() && page.count(DeviceState.NEVER_SEEN) > 0) {
-            warn("no hub has recorded a node of " + page.count(DeviceState.NEVER_SEEN)
-                + " members. They need 0.6.0 or later to join");
-          }
-          return page.next().isPresent();
-        }));
   }
 
   /** The grants of an enroller that the hubs or its ledger know. */

@@ -30,12 +30,9 @@ final class LetterCollector {
     this.isMeant = isMeant;
   }
 
-  /** Reads a node's batches, and then its letters. The third release can't list them, and hides none. */
+  /** Reads a node's batches, and then its letters. */
   ReplicaPoll.NodeRead after(ReplicaPoll.NodeRead batches) {
-    return (node, deadline) -> batches
-        .run(node, deadline)
-        .compose(done ->
-            owner.survey().isOutdated(node) ? Future.succeededFuture() : collect(node, deadline));
+    return (node, deadline) -> batches.run(node, deadline).compose(done -> collect(node, deadline));
   }
 
   private Future<Void> collect(PeerId node, long deadline) {

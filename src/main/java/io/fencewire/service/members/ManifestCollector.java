@@ -189,9 +189,6 @@ final class ManifestCollector {
    * @param taker returns whether it wants more of that log
    */
   Future<Void> readHeld(PeerId node, long deadline, Predicate<Batch> taker) {
-    if (owner.survey().isOutdated(node)) {
-      return Future.failedFuture("its release can't list held-back messages");
-    }
     StoreRead first = new StoreRead(node, 0, deadline);
     return owner
         .publisher()
@@ -283,9 +280,8 @@ final class ManifestCollector {
               1,
               source ->
                   FutureLoops.repeat(() -> pull(source.getKey().orElse(null), source.getValue()))))
-          .compose(done -> owner.survey().isOutdated(node)
-              ? Future.succeededFuture()
-              : FutureLoops.repeat(() -> pullPage(PullRequest.CLOSED_TABLES, this::takeClosed)))
+          .compose(done ->
+              FutureLoops.repeat(() -> pullPage(PullRequest.CLOSED_TABLES, this::takeClosed)))
           .compose(done -> unserved.stream()
               .filter(this::isLacking)
               .findFirst()

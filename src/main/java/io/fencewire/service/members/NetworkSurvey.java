@@ -71,7 +71,6 @@ final class NetworkSurvey {
   private final Set<PeerId> found = new LinkedHashSet<>();
   private final Set<PeerId> asked = new HashSet<>();
   private Predicate<PeerId> isExcluded = node -> false;
-  private final Set<PeerId> outdated = new HashSet<>();
   private int dials;
   private boolean hasAllPeers = true;
 
@@ -279,12 +278,7 @@ final class NetworkSurvey {
     Future<?> dialled =
         isPatient ? dial(node) : FutureLoops.awaitAtMost(vertx, dial(node), SHORT_DIAL_MILLIS);
     // Without a connection it looks for a relay.
-    return dialled
-        .transform(any -> client.status(node, isPatient ? TIMEOUT : SHORT_TIMEOUT))
-        .compose(status -> client.connections().map(all -> {
-          all.stream().filter(one -> !knowsFormat2(one)).forEach(one -> outdated.add(one.peer()));
-          return status;
-        }));
+    return dialled.transform(any -> client.status(node, isPatient ? TIMEOUT : SHORT_TIMEOUT));
   }
 
   private List<PeerId> unasked(Stream<PeerId> some) {
@@ -304,17 +298,14 @@ final class NetworkSurvey {
     Future<?> answered = reach(node, isOnline(node))
         .compose(status -> client
             .nodes(node, TIMEOUT)
-            .compose(met -> (isOutdated(node)
-                    ? Future.succeededFuture(List.<NodeProfile>of())
-                    : client.profiles(node, TIMEOUT))
-                .map(seen -> {
-                  answers.put(node, status.version());
-                  met.forEach(one -> claim(one, Source.REPORT));
-                  seen.forEach(this::addProfile);
-                  status.peers().forEach(peer -> addPeer(node, peer));
-                  hasAllPeers &= status.peers().size() < MemberCodec.PEERS_MAX;
-                  return status;
-                })));
+            .compose(met -> client.profiles(node, TIMEOUT).map(seen -> {
+              answers.put(node, status.version());
+              met.forEach(one -> claim(one, Source.REPORT));
+              seen.forEach(this::addProfile);
+              status.peers().forEach(peer -> addPeer(node, peer));
+              hasAllPeers &= status.peers().size() < MemberCodec.PEERS_MAX;
+              return status;
+            })));
     return FutureLoops.awaitAtMost(vertx, answered, ASK_MILLIS).compose(end -> release(node));
   }
 
@@ -424,14 +415,5 @@ final class NetworkSurvey {
                 ? best
                 : new MemberNode(
                     node, best.certificate(), claimsOf(node).anyMatch(MemberNode::isReplica)))));
-  }
-
-  static boolean knowsFormat2(PeerConnection connection) {
-    return connection.traits().extensions() >= Policy.FORMAT_2_EXTENSIONS;
-  }
-
-  /** Whether a node has answered, and can't read policy format 2. */
-  boolean isOutdated(PeerId node) {
-    return outdated.contains(node);
   }
 }

@@ -490,54 +490,13 @@ public final class OwnerSession {
         });
   }
 
-  /** Changes to format 2, unless that may shut members out. */
+  /** Changes to format 2. */
   public Future<OwnerReport> upgrade() {
     PolicyEditor draft = writer.draft().upgrade(store.addresses());
     return writer
         .connect()
-        .compose(done -> store.policy().format() > 1
-            ? Future.succeededFuture()
-            : publisher
-                .awaitDials()
-                .compose(dialled -> survey.askAll())
-                .compose(surveyed -> checkUpgrade()))
         .compose(done -> writer.publish(draft, List.of()))
         .compose(done -> finish());
-  }
-
-  private Future<Void> checkUpgrade() {
-    StringBuilder list = new StringBuilder();
-    for (NetworkReport.MemberReport member :
-        NetworkReporter.report(store.policy(), survey.nodes(), survey.answers()).members()) {
-      for (NetworkReport.NodeReport node : member.nodes()) {
-        boolean isOutdated = survey.isOutdated(node.identity());
-        if (member.status().state() != MemberState.REMOVED
-            && (isOutdated || node.version() == null)) {
-          list.append("\n  '" + member.status().name() + "' (" + node.identity() + ") "
-              + (isOutdated ? "runs an older release" : "is silent, so its release is unknown"));
-          if (!isOutdated) {
-            poll.silent.put(node.identity(), "it does not answer");
-          }
-        }
-      }
-    }
-    return publisher.client().connections().compose(all -> {
-      if (all.stream()
-          .noneMatch(one -> NetworkSurvey.knowsFormat2(one) && !one.address().isThrough())) {
-        throw new IllegalStateException(
-            "nothing was changed: no member that can be dialled reads policy format 2. Update the hubs first"
-                + list);
-      }
-      if (!list.isEmpty() && !options.isForce()) {
-        throw new IllegalStateException(
-            "nothing was changed: policy format 2 would shut out the nodes of older releases:"
-                + list + "\nUpdate and start them, or force it");
-      }
-      if (!list.isEmpty()) {
-        warn("nodes of older releases are shut out until they are updated:" + list);
-      }
-      return Future.succeededFuture();
-    });
   }
 
   /**
@@ -555,11 +514,6 @@ public final class OwnerSession {
       warn(
           "in policy format 1, members don't learn these addresses. Give each a new invitation, or upgrade the network");
       return finish();
-    }
-    if (addresses.stream()
-        .anyMatch(one -> one.isWebSocket() && !store.addresses().contains(one))) {
-      warn(
-          "members of 0.5.0 and earlier don't learn a URL from the policy. Upgrade them before you retire their old address, or add the URL to their peers.bootstrap");
     }
     publisher.addAddresses(addresses);
     return writer

@@ -195,13 +195,7 @@ final class ValidityGuard {
   /** The authors were still connected. So a replica may have accepted more between its answer and the new policy. */
   private Future<Void> keepLate(ManifestCollector collector) {
     int early = collector.digests().size();
-    if (poll.answered.stream().anyMatch(survey::isOutdated)) {
-      warn(
-          "some nodes run an older release. Messages that reached only them during this command are revoked");
-    }
-    return poll.readAgain((node, deadline) -> survey.isOutdated(node)
-            ? Future.succeededFuture()
-            : collector.readHeld(node, deadline, collector::take))
+    return poll.readAgain((node, deadline) -> collector.readHeld(node, deadline, collector::take))
         .compose(done -> {
           int late = collector.digests().size() - early;
           if (late == 0) {

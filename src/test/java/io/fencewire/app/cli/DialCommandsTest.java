@@ -245,7 +245,6 @@ class DialCommandsTest {
         startHub(succeed("network create shops --format 2 --bootstrap " + closed), withWebSocket());
 
     assertThat(run("network bootstrap " + closed + "," + url).err())
-        .contains("members of 0.5.0 and earlier don't learn a URL")
         .doesNotContain("no member was reached");
     succeed("network recover --root shops/root.key");
     String invitation = succeed("member invite anna");
