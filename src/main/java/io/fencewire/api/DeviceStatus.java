@@ -72,7 +72,7 @@ public final class DeviceStatus {
     return age("lastMessage");
   }
 
-  /** The age of its report; empty if it has sent none, as nodes of 0.5.0 don't. */
+  /** The age of its report; empty if it has sent none. */
   public Optional<Duration> sinceReport() {
     return age("report");
   }

@@ -596,8 +596,7 @@ public final class PeerNetwork {
   }
 
   /**
-   * Like {@link #request(PeerId, String, Buffer)}, with headers in both directions. A peer of releases 1 to 3
-   * gets the value alone. The manual's upgrade page says how to recognize those releases.
+   * Like {@link #request(PeerId, String, Buffer)}, with headers in both directions.
    */
   public Future<Envelope<Buffer>> requestWithHeaders(
       PeerId peer, String topic, Envelope<Buffer> request) {

@@ -63,8 +63,7 @@ public final class Topic<T> {
 
   /**
    * Returns this topic with headers, keys and times to live. Its messages also carry the current trace.
-   * Consumers without headers get the values alone, but those of releases 1 to 3 take the headers for a part of the body.
-   * The manual's upgrade page says how to recognize those releases.
+   * Consumers without headers get the values alone.
    */
   public Topic<Envelope<T>> withHeaders() {
     if (values == null) {

@@ -54,7 +54,7 @@ public record Invitation(
 
   private static final char FORMAT = '1';
 
-  /** The same fields, with a URL among the addresses. Release 4 says that it can't read this format. */
+  /** The same fields, with a URL among the addresses. */
   private static final char URL_FORMAT = '2';
 
   private static final int SEED_SIZE = 32;

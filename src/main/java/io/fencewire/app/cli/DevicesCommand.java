@@ -285,7 +285,7 @@ public final class DevicesCommand implements Callable<Integer> {
                   + InvisibleCharacters.quoted(message.getString("topic")) + ".");
       lines.add(
           report == null
-              ? "It has sent no report, so its version, outbox and health are unknown. Nodes of 0.5.0 send none."
+              ? "It has sent no report, so its version, outbox and health are unknown."
               : describeReport(report));
     }
     Stream.ofNullable(device.getString("advice")).forEach(lines::add);

@@ -97,9 +97,7 @@ public final class NetworkCommand {
         .println("Start a node " + (lan ? "of the preset peer" : "at " + bootstrap.get(0))
             + " with this invitation in --invitation or " + MembershipOptions.VARIABLE + ".");
     if (Invitation.hasUrl(bootstrap)) {
-      line.getErr()
-          .println(
-              "A URL must lead to that node's webSocket.port. Nodes of release 4 can't read invitations with a URL.");
+      line.getErr().println("A URL must lead to that node's webSocket.port.");
     }
     line.getErr().println(MemberCommand.PASSWORD_ADVICE);
     if (format == 1) {

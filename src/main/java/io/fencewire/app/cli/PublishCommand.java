@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "publish",
     description = {
       "Publishes a message and prints its id. With --bootstrap, --lan or --invitation it needs no running node, and fails unless a peer has the message. The body is TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
-      "Without a running node, it succeeds when the node that it has connected to confirms the message, which needs release 3 or later there. A node that has a storage directory and uses or retains the topic, such as a private network's hub, confirms after writing to disk. Any other may have the message only in memory.",
+      "Without a running node, it succeeds when the node that it has connected to confirms the message. A node that has a storage directory and uses or retains the topic, such as a private network's hub, confirms after writing to disk. Any other may have the message only in memory.",
       "Connected to a gateway, it waits until the gateway's hub has the message. If no hub replies, it succeeds with a note on standard error, although the message has not left the site. To insist on a copy on a hub's disk, add '--replica-role hub' or --replica."
     },
     preprocessor = HeaderMixin.ShortFormExpander.class,
@@ -171,7 +171,7 @@ public final class PublishCommand implements Callable<Integer> {
       case NONE ->
         throw UnfinishedCommandException.unconfirmed(
             "no peer has confirmed message " + id
-                + ", so it may be lost. The peer or its hub has rejected it, does not carry the topic, has gone, or runs release 1 or 2",
+                + ", so it may be lost. The peer or its hub has rejected it, does not carry the topic, or has gone",
             null);
     }
   }

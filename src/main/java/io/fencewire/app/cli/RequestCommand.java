@@ -119,8 +119,7 @@ public final class RequestCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-deadline",
-      description =
-          "With the name of a member: let its handler start also after --timeout. A node of 0.5.0 needs that.")
+      description = "With the name of a member: let its handler start also after --timeout.")
   private boolean noDeadline;
 
   @Option(

@@ -47,7 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
       return StatusReport.unreached(
           StatusReport.Verdict.UNKNOWN,
           "no node has opened an admin port with the data directory " + data
-              + "; start it with --admin. For a node of version 0.5.0 or earlier, name its port with --admin HOST:PORT");
+              + "; start it with --admin");
     }
     try {
       AdminClient client =

@@ -83,7 +83,7 @@ public final class ConnectionDrain {
   }
 
   /**
-   * Refuses a request. NO_HANDLER makes a released caller pause. But that pause is ten minutes if it
+   * Refuses a request. NO_HANDLER makes a caller that has not noted the drain pause. But that pause is ten minutes if it
    * never had an answer on the topic, so such a caller gets BUSY.
    */
   public Reply handBack(Request request) {

@@ -36,7 +36,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     refuses = true;
   }
 
-  /** The refusal of a busy node. The wait in milliseconds follows the alert, where an older release ignores it. */
+  /** The refusal of a busy node. The wait in milliseconds follows the alert. */
   static ByteBuf busy(int waitMillis) {
     return Unpooled.buffer(REFUSAL.length + Short.BYTES)
         .writeBytes(REFUSAL)

@@ -245,14 +245,13 @@ final class DeviceFormatter {
       case UNCONFIRMED ->
         "Another hub has not answered since, and may have it. Ask that hub, and check this one's network.";
       case HUB_LOST -> "Check that hub. If the device runs, it connects to another one.";
-      case HUB_WITHOUT_LIST -> "Upgrade that hub, and give all hubs the same role.";
+      case HUB_WITHOUT_LIST -> "Give that hub a directory, and give all hubs the same role.";
       case NO_ROUTE_KNOWN ->
         "If it is behind a gateway, the gateway's role must read all topics on which the device may publish.";
       case OVERDUE -> "Check that it runs, and that its gateway relays for it.";
       case OUTDATED ->
         "Upgrade it to 0.6.0 or later. Until then it gets nothing through the network, and its outbox fills.";
-      case TEMPORARY ->
-        "It is not known to keep its identity, so it may have been a command, or a node of 0.5.0.";
+      case TEMPORARY -> "It is not known to keep its identity, so it may have been a command.";
       case NEVER_SEEN ->
         "Check that it has its invitation, and can reach a hub: run 'fencewire doctor' on it.";
       case ROUTE_ENDED ->

@@ -277,7 +277,7 @@ final class DeviceJudge {
     if (isLive(connection) || isLive(circuit)) {
       cause = Cause.CONNECTED;
     } else if (isLive(claim)) {
-      // A node of 0.5.0 sends no reports, so it can't be overdue.
+      // A node that has never reported can't be overdue.
       cause = isOverdue && report != null ? Cause.OVERDUE : Cause.CLAIMED;
     } else if (member.state() == MemberState.SUSPENDED) {
       cause = Cause.SUSPENDED;

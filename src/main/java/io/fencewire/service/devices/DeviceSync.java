@@ -59,7 +59,7 @@ final class DeviceSync {
               || end.cause() instanceof NoHubException;
           state.failed(
               HubFinder.keepsNoList(end.cause())
-                  ? "it keeps no device list; it may run 0.5.0"
+                  ? "it keeps no device list"
                   : String.valueOf(end.cause().getMessage()),
               keepsNoList,
               clock.getAsLong());

@@ -169,7 +169,7 @@ public final class DeviceVerticle extends VerticleBase {
             ? JsonObject.of("isWithoutList", true)
             : reply
                 .orElseThrow(() -> new IllegalStateException(
-                    "no hub of this node keeps a device list; that needs 0.6.0, and a directory"))
+                    "no hub of this node keeps a device list; that needs a directory"))
                 .toJsonObject());
   }
 

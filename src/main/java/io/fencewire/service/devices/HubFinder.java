@@ -122,7 +122,7 @@ record HubFinder(Vertx vertx, PeerNetwork network, NodeBus bus) {
     });
   }
 
-  /** A node of 0.5.0 and a node that is no hub have no handler. */
+  /** A node that is no hub, or is starting, has no handler. */
   static boolean keepsNoList(Throwable problem) {
     return problem instanceof PeerException failed
         && (failed.failure() == Failure.NO_HANDLER || failed.failure() == Failure.UNSUPPORTED);

@@ -205,7 +205,7 @@ final class MemberLocator {
                   !enrollers.isEmpty()
                       ? "no hub has seen a device of that name, or the owner has removed it"
                       : entries.stream().anyMatch(entry -> entry.member().isActive())
-                          ? "no hub has seen it. A node of 0.5.0 behind a gateway is seen with its first message"
+                          ? "no hub has seen it"
                           : "the owner has suspended or removed it")
               .put("isSure", isCurrent && judge.knowsAllHubs());
     }
@@ -214,7 +214,7 @@ final class MemberLocator {
     if (denial != null) {
       return JsonObject.of("error", denial, "isDenied", true);
     }
-    // A command of 0.5.0 does not compete with that device.
+    // A command does not compete with that device.
     List<PeerId> routed = nodes.stream()
         .filter(one -> one.hasRoute() && one.isLasting() == best.isLasting())
         .map(DeviceVerdict::device)
@@ -234,7 +234,7 @@ final class MemberLocator {
         : found(possible, false);
   }
 
-  /** Whether a node may be one of 0.5.0. Any other has reported soon after it has connected. */
+  /** Whether a node has had the time to report, and has not. */
   private static boolean sendsNoReports(DeviceVerdict node, long now) {
     return node.report() == null
         && (node.route() == null || node.route().at() < now - DeviceJudge.CHANGE_MILLIS);

@@ -117,7 +117,7 @@ final class MessageTraceService {
         .otherwise(problem -> JsonObject.of(
             "error",
             HubFinder.keepsNoList(problem)
-                ? "it can't trace; it may run 0.5.0"
+                ? "it keeps no device list, so it can't trace"
                 : "it did not answer: " + problem.getMessage()))
         .map(json -> new HubAnswer(hub, json));
   }

@@ -88,7 +88,7 @@ final class OffsetClient {
     private long checkAgainAt;
     private ReadScope scope = ReadScope.ALL;
 
-    /** Whether the reports about finished logs may be outdated. An older release names no revision. */
+    /** Whether the reports about finished logs may be outdated. */
     private boolean mayHaveMovedBack() {
       return revision == OffsetReply.NO_REVISION || revision != checkedRevision;
     }

@@ -33,7 +33,7 @@ function details(device) {
     ['Route', hasRoute(device) ? route(device) : null],
     ['Last seen', lastSeen && `${ago(lastSeen)} (${new Date(lastSeen.time).toLocaleString()})`],
     ['Last message', lastMessage && `${ago(lastMessage)}, on ${lastMessage.topic}`],
-    ['Last report', report ? ago(report) : device.peer && 'none; nodes of 0.5.0 send no reports'],
+    ['Last report', report ? ago(report) : device.peer && 'none'],
     ['Version', report?.version],
     ['Outbox', report && report.outboxPercent !== null ? `${outbox(report)}, ${words.bytes(report.outboxBytes)}` : null],
     ['Health', report && (report.causes.length > 0 ? `${health(report)}: ${report.detail}` : 'ok')],
