@@ -146,6 +146,7 @@ public final class NodeAssembly {
       if (membership != null) {
         MemberDirectoryMarker.addTo(journal.guard());
       }
+      FileLedgerMigration.run(journal.guard());
     } catch (IOException problem) {
       throw MembershipCheck.wrongDirectory(folder, problem);
     }

@@ -1,12 +1,18 @@
 package io.fencewire.service.blob;
 
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies a stored file for {@code fencewire check}. */
+/** Reads stored files while the file service does not run, as for {@code fencewire check}. */
 public final class BlobCheck {
   private BlobCheck() {}
 
@@ -41,6 +47,20 @@ public final class BlobCheck {
       guard.damage().damaged(content, "the content of " + entry.id + " is missing");
     }
     return entry.id.topic();
+  }
+
+  /** The message of each file that was published here, with the holders of its content. Blocks. */
+  public static Map<MessageId, Set<PeerId>> publishedFiles(DirectoryGuard guard)
+      throws IOException {
+    Map<MessageId, Set<PeerId>> holders = new HashMap<>();
+    for (String name : guard.disk().names()) {
+      BlobEntry entry =
+          FileKind.BLOB_ENTRY.matches(name) ? guard.snapshot(name).read(BlobEntry::decode) : null;
+      if (entry != null && entry.isPublished) {
+        entry.references.forEach(one -> holders.put(one.id(), entry.holders));
+      }
+    }
+    return holders;
   }
 
   /** Reports content that has no entry. */

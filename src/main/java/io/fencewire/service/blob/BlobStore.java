@@ -4,10 +4,6 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.BlobId;
-import io.fencewire.protocol.wire.ByteReader;
-import io.fencewire.protocol.wire.StateFileCodec;
-import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.service.blob.BlobEntry.Integrity;
 import io.fencewire.storage.file.FileKind;
@@ -40,8 +36,6 @@ import org.slf4j.LoggerFactory;
 final class BlobStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
-  private static final String LOSSES = "blobs.state";
-
   private static final int SCAN_BYTES = 1 << 20;
 
   /** A file that its author delivers later than this is evicted by its arrival. That costs another save of its entry. */
@@ -56,8 +50,6 @@ final class BlobStore {
   private final Map<MessageId, BlobEntry> byMessage = new HashMap<>();
   private final StoreUsage usage;
   private final EntryQuota entryQuota;
-  // Only release 5 has written that file. The ledger takes its counts over.
-  private Map<String, Long> lossesOfRelease5 = Map.of();
   // The content whose entry is missing or damaged. It may be the only copy.
   private final Set<String> orphans = new HashSet<>();
   private BlobVerticle.@Nullable Scratch scratch;
@@ -110,10 +102,6 @@ final class BlobStore {
         journal.disk().delete(name);
       }
     }
-    Map<String, Long> saved = files.contains(LOSSES)
-        ? journal.guard().snapshot(LOSSES).read(BlobStore::decodeLosses)
-        : null;
-    lossesOfRelease5 = Objects.requireNonNullElse(saved, Map.of());
     return stems.isEmpty() ? List.of() : journal.recover(SCAN_BYTES).newest();
   }
 
@@ -305,10 +293,6 @@ final class BlobStore {
     return usage;
   }
 
-  Map<String, Long> lossesOfRelease5() {
-    return lossesOfRelease5;
-  }
-
   private void drop(BlobEntry entry) {
     if (entry.isHeld && entry.holders.isEmpty() && !entry.references.isEmpty()) {
       node.failures()
@@ -479,15 +463,6 @@ final class BlobStore {
         node.failures().report("delete a file's content", problem);
       }
     });
-  }
-
-  static Map<String, Long> decodeLosses(byte[] file) throws WireException {
-    ByteReader in = StateFileCodec.open(file, FileKind.BLOB_LOSSES.magic());
-    Map<String, Long> counts = new LinkedHashMap<>();
-    while (in.remaining() > 0) {
-      counts.put(TopicMessage.decode(in), in.u64("number of files"));
-    }
-    return counts;
   }
 
   /** Finishes the saves, and deletes a temporary directory. */

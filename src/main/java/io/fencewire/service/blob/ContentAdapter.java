@@ -1,6 +1,5 @@
 package io.fencewire.service.blob;
 
-import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -8,8 +7,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** What the file service does for replication. It moves each call to the service's context. */
@@ -18,20 +15,13 @@ final class ContentAdapter implements ContentIndex.ContentPort {
   private final BlobStore store;
   private final ReferenceTracker references;
   private final BlobKeeper keeper;
-  private final Map<PeerId, RangeMap<LogId>> holdersAtStart = new HashMap<>();
 
-  /** The store must be loaded. */
   ContentAdapter(
       BlobContext node, BlobStore store, ReferenceTracker references, BlobKeeper keeper) {
     this.node = node;
     this.store = store;
     this.references = references;
     this.keeper = keeper;
-    for (BlobEntry entry : store.all()) {
-      entry.holders.forEach(holder -> entry
-          .messages()
-          .forEach(holdersAtStart.computeIfAbsent(holder, none -> new RangeMap<>())::addAll));
-    }
   }
 
   @Override
@@ -96,15 +86,5 @@ final class ContentAdapter implements ContentIndex.ContentPort {
                 }
               }
             }));
-  }
-
-  @Override
-  public Map<PeerId, RangeMap<LogId>> holdersAtStart() {
-    return holdersAtStart;
-  }
-
-  @Override
-  public Map<String, Long> lossesOfRelease5() {
-    return store.lossesOfRelease5();
   }
 }

@@ -2,6 +2,7 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.ByteReader;
@@ -16,7 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,48 @@ public final class CopyFile {
 
   final Collection<OwnLogCopies> logs;
 
-  /** For each topic, the lost files that release 5 has counted. Null if an older release has written the file. */
-  final @Nullable Map<String, Long> fileLosses;
+  /** For each topic, the number of lost files whose messages are not known. */
+  final Map<String, Long> fileLosses;
 
-  CopyFile(Collection<OwnLogCopies> logs, @Nullable Map<String, Long> fileLosses) {
+  private final boolean hasFacts;
+
+  CopyFile(Collection<OwnLogCopies> logs, Map<String, Long> fileLosses) {
+    this(logs, fileLosses, true);
+  }
+
+  private CopyFile(Collection<OwnLogCopies> logs, Map<String, Long> fileLosses, boolean hasFacts) {
     this.logs = logs;
     this.fileLosses = fileLosses;
+    this.hasFacts = hasFacts;
+  }
+
+  /** False if the file ends before the facts. */
+  public boolean hasFacts() {
+    return hasFacts;
+  }
+
+  /** Encodes a file that has lacked the facts, or was missing, with the holders of each own file's content. */
+  public static byte[] withFiles(
+      @Nullable CopyFile saved, Map<MessageId, Set<PeerId>> holders, Map<String, Long> losses) {
+    Map<LogId, OwnLogCopies> logs = new LinkedHashMap<>();
+    if (saved != null) {
+      saved.logs.forEach(log -> logs.put(log.id, log));
+    }
+    holders.forEach((message, peers) -> {
+      OwnLogCopies log = logs.get(message.log());
+      long number = message.number();
+      if (log != null) {
+        log.files.add(number, number);
+        log.copies.forEach((peer, copy) -> {
+          if (peers.contains(peer)) {
+            copy.content.add(number, number);
+          } else { // the outbox may have released the message for a node without the content
+            copy.relied.remove(number, number);
+          }
+        });
+      }
+    });
+    return new CopyFile(logs.values(), losses).encode();
   }
 
   /** Older releases read only the first parts, and expect verdicts in them. */
@@ -84,9 +121,8 @@ public final class CopyFile {
         write(out, copy.content);
       }
     }
-    Map<String, Long> losses = Objects.requireNonNullElse(fileLosses, Map.of());
-    out.u32(losses.size());
-    losses.forEach((topic, count) -> {
+    out.u32(fileLosses.size());
+    fileLosses.forEach((topic, count) -> {
       TopicMessage.encode(topic, out);
       out.u64(count);
     });
@@ -101,13 +137,18 @@ public final class CopyFile {
   static CopyFile decode(List<byte[]> parts, Function<String, NamedReplicas> roles)
       throws WireException {
     Map<LogId, OwnLogCopies> all = new LinkedHashMap<>();
-    Map<String, Long> fileLosses = null;
+    Map<String, Long> fileLosses = Map.of();
     for (byte[] part : parts) {
       CopyFile some = decode(part, roles);
       some.logs.forEach(log -> all.put(log.id, log));
       fileLosses = some.fileLosses;
     }
     return new CopyFile(all.values(), fileLosses);
+  }
+
+  /** Knows the roles only by their names. */
+  public static CopyFile decode(byte[] file) throws WireException {
+    return decode(file, role -> new NamedReplicas(new HubRole(role)));
   }
 
   /** {@code roles} returns the replicas that have a role. */
@@ -139,7 +180,8 @@ public final class CopyFile {
         }
       }
     }
-    return new CopyFile(logs, in.remaining() > 0 ? readFacts(in, logs) : null);
+    boolean hasFacts = in.remaining() > 0;
+    return new CopyFile(logs, hasFacts ? readFacts(in, logs) : Map.of(), hasFacts);
   }
 
   /** Each release has added a part at the end. */

@@ -6,7 +6,6 @@ import io.fencewire.bus.message.SyncMessage.AckReply;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.common.BoundedMap;
-import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -91,7 +90,7 @@ final class CopyLedger {
   private long loggedAt = TaskScheduler.NEVER;
   private Set<OwnLogCopies> recovering = Set.of();
   private long recoveredAt;
-  // The lost files that release 5 has counted, by topic. It did not save their messages.
+  // The number of lost files whose messages are not known, by topic.
   private final Map<String, Long> fileLosses = new LinkedHashMap<>();
 
   private boolean isDirty;
@@ -127,9 +126,7 @@ final class CopyLedger {
    * only {@code discarded} may tell of the messages that have expired while the node was down.
    */
   void open(
-      List<OwnLogCopies> saved,
-      @Nullable Map<String, Long> savedFileLosses,
-      List<OwnMessages> discarded) {
+      List<OwnLogCopies> saved, Map<String, Long> savedFileLosses, List<OwnMessages> discarded) {
     expectsCopies = true;
     Map<LogId, RangeSet> discardedByLog =
         discarded.stream().collect(Collectors.toMap(OwnMessages::log, OwnMessages::numbers));
@@ -159,9 +156,8 @@ final class CopyLedger {
         save.soon(); // the next start may find no trace of them
       }
     }
-    fileLosses.putAll(
-        Objects.requireNonNullElseGet(savedFileLosses, contents.port()::lossesOfRelease5));
-    logs.values().forEach(log -> addSavedFiles(log, savedFileLosses == null));
+    fileLosses.putAll(savedFileLosses);
+    logs.values().forEach(this::addSavedFiles);
     for (OwnLogCopies log : logs.values()) {
       log.evicted = log.tracked.minus(held(log));
       RangeSet lost = log.evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
@@ -188,19 +184,12 @@ final class CopyLedger {
     return log.isInOutbox() || store.backlogs().refuses(log.topic);
   }
 
-  /** A crash may have lost the latest marks of files. Release 5 had none, and named their holders elsewhere. */
-  private void addSavedFiles(OwnLogCopies log, boolean isOfRelease5) {
+  /** A crash may have lost the latest marks of files. */
+  private void addSavedFiles(OwnLogCopies log) {
     RangeSet unmarked =
         contents.marked(log.id, ContentIndex.ContentMark.PUBLISHED).minus(log.files);
     log.files.addAll(unmarked);
-    log.copies.forEach((peer, copy) -> {
-      RangeMap<LogId> confirmed =
-          isOfRelease5 ? contents.port().holdersAtStart().get(peer) : null;
-      if (confirmed != null) {
-        copy.content.addAll(confirmed.get(log.id).intersect(unmarked));
-      }
-      copy.relied.removeAll(unmarked.minus(copy.content));
-    });
+    log.copies.values().forEach(copy -> copy.relied.removeAll(unmarked.minus(copy.content)));
   }
 
   private OwnLogCopies obtain(LogIndex index) {
@@ -290,7 +279,7 @@ final class CopyLedger {
     evicted(log.id);
   }
 
-  /** How many files release 5 has lost on a topic, or with null on all. If that is accepted, later calls get 0. */
+  /** How many files without a known message are lost on a topic, or with null on all. If that is accepted, later calls get 0. */
   long takeFileLosses(@Nullable String topic, boolean isAccepted) {
     Predicate<String> isAsked = one -> topic == null || one.equals(topic);
     long count = fileLosses.entrySet().stream()
@@ -710,7 +699,7 @@ final class CopyLedger {
     }
   }
 
-  /** Leaves all in the file that older releases read. */
+  /** Leaves all in the whole file, and no delta. */
   void close() {
     if (isDirty || file.hasDelta()) {
       isDirty = false;
@@ -749,7 +738,7 @@ final class CopyLedger {
     return lostCount;
   }
 
-  /** Release 5 let a file's message leave before its content had a copy. Only this log then keeps the content. */
+  /** A file's message may leave before its content has a copy. Only this log then keeps the content. */
   private boolean hasOwnContent(OwnLogCopies log) {
     return !contents
         .marked(log.id, ContentIndex.ContentMark.PUBLISHED)

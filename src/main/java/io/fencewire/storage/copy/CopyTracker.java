@@ -100,7 +100,7 @@ public final class CopyTracker {
   /** Takes over the own logs of the directory, also what the start has discarded of them, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
   public void open(List<byte[]> parts, List<BatchStore.OwnMessages> discarded) {
     openedAtMillis = clock.now();
-    CopyFile saved = new CopyFile(List.of(), null);
+    CopyFile saved = new CopyFile(List.of(), Map.of());
     try {
       saved = CopyFile.decode(parts, this::ofRole);
     } catch (WireException damaged) {

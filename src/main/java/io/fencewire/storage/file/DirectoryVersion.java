@@ -14,7 +14,7 @@ public final class DirectoryVersion {
   public static final String NAME = "directory.version";
 
   /** The number of this release. */
-  public static final int THIS_RELEASE = 6;
+  public static final int THIS_RELEASE = 7;
 
   /** The oldest release that reads what every directory holds. */
   public static final int BASELINE = 4;

@@ -48,7 +48,7 @@ public final class ContentIndex {
     STORED,
     /** It was whole, and the quota has evicted it. */
     EVICTED,
-    /** Release 5 has evicted it, and has not saved whether it was whole. That confirms an earlier acknowledgement, and gives no new one. */
+    /** It is evicted, and its entry does not say whether it was whole. That confirms an earlier acknowledgement, and gives no new one. */
     DROPPED,
     /** It was never whole, and the node does not fetch it unless it is asked to. */
     UNWANTED,
@@ -119,16 +119,6 @@ public final class ContentIndex {
 
     /** A node has confirmed the content of these own messages, so it is a source for them. */
     default void addHolder(PeerId holder, LogId log, RangeSet messages) {}
-
-    /** The holders that the entries named at the start. Release 5 stored its confirmations only there. */
-    default Map<PeerId, RangeMap<LogId>> holdersAtStart() {
-      return Map.of();
-    }
-
-    /** For each topic, how many lost files release 5 has counted that no flush has accepted. */
-    default Map<String, Long> lossesOfRelease5() {
-      return Map.of();
-    }
   }
 
   public ContentIndex() {

@@ -609,7 +609,7 @@ class CopyTrackerTest {
   }
 
   @Test
-  void aFileOfRelease5StaysInTheOutboxAlthoughAllMessagesOfItsLogHaveLeft() {
+  void anUnmarkedFileStaysInTheOutboxAlthoughAllMessagesOfItsLogHaveLeft() {
     OwnLogCopies saved = new OwnLogCopies(new LogId(SELF, 7), "videos");
     saved.protection = CopyPolicy.Protection.OUTBOX;
     saved.tracked.add(1, 2);
@@ -623,7 +623,7 @@ class CopyTrackerTest {
         new ContentIndex.ContentFacts(
             ContentIndex.ContentState.UNVERIFIED, Set.of(ContentIndex.ContentMark.PUBLISHED)));
 
-    engine.copies().open(List.of(new CopyFile(List.of(saved), null).encode()), List.of());
+    engine.copies().open(List.of(Answers.encode(List.of(saved))), List.of());
 
     assertThat(engine.copies().copiesOf(new MessageId(saved.id, 2)).isUncopied())
         .isTrue();
