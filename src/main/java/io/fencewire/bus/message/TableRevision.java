@@ -4,8 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The bits of a table's revision in a catalog: a counter, a key tag, and a flag. Released nodes set
- * only the counter, and compare revisions only for equality.
+ * The bits of a table's revision in a catalog: a counter, a key tag, and a flag.
  */
 public final class TableRevision {
   /** The key tag of a table with a key function. */
