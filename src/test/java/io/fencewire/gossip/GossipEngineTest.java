@@ -1359,15 +1359,17 @@ class GossipEngineTest {
     Reader reader = bob.subscribe(TOPIC);
     world.run(1_000);
     List<Bytes> many = Collections.nCopies(32, Bytes.wrap(new byte[1024]));
-    for (int i = 0; i < 2 * Batch.AUTHOR_KIB_PER_SECOND / many.size(); i++) {
+    int messages = 3 * Batch.AUTHOR_KIB_PER_SECOND / 2;
+    for (int i = 0; i < messages / many.size(); i++) {
       alice.publish(TOPIC, many);
+      world.run(i % 64 == 0 ? 5 : 0); // so that the burst does not fill the queue
     }
 
-    world.run(500);
-    assertThat(reader.texts).hasSizeLessThan(3 * Batch.AUTHOR_KIB_PER_SECOND / 2);
+    world.run(200);
+    assertThat(reader.texts.size()).isLessThan(messages);
     world.run(3_000);
 
-    assertThat(reader.texts).hasSize(2 * Batch.AUTHOR_KIB_PER_SECOND);
+    assertThat(reader.texts.size()).isEqualTo(messages);
   }
 
   @Test

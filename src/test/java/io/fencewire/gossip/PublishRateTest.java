@@ -92,14 +92,19 @@ class PublishRateTest {
 
   @Test
   void aFloodOnOneTopicLeavesRoomForAnother() {
-    subscriberBehind(author, world.node());
-    for (int i = 0; i < 3 * Batch.AUTHOR_KIB_PER_SECOND / 2 / 32; i++) {
+    Node peer = world.node();
+    Reader prices = peer.subscribe("prices");
+    Reader flooded = subscriberBehind(author, peer);
+    int messages = 3 * Batch.AUTHOR_KIB_PER_SECOND / 2;
+    for (int i = 0; i < messages / 32; i++) {
       author.publish(TOPIC, Collections.nCopies(32, Bytes.wrap(new byte[1024])));
+      world.run(i % 64 == 0 ? 5 : 0);
     }
 
-    List<Published> other = author.publish("prices", "milk");
+    author.publish("prices", "milk");
 
     world.run(100);
-    assertThat(other).hasSize(1);
+    assertThat(prices.texts).containsExactly("milk");
+    assertThat(flooded.texts.size()).isLessThan(messages);
   }
 }
