@@ -181,7 +181,10 @@ final class FleetUpgrade {
   private void upgradePolicy() throws Exception {
     List<String> command = HostPool.java(built.classPath(), "io.fencewire.cli.Main");
     command.addAll(List.of("network", "upgrade", "--format", "3", "--owner", owner.toString()));
-    Network.same("the exit code of " + command, 0, new ProcessBuilder(command).inheritIO().start().waitFor());
+    Network.same(
+        "the exit code of " + command,
+        0,
+        new ProcessBuilder(command).inheritIO().start().waitFor());
     members.get("hub-b").must("format " + owner, 3);
   }
 

@@ -1,26 +1,20 @@
 package released;
 
 import io.fencewire.NetworkOwner;
-import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PublishOptions;
-import io.fencewire.peer.PeerId;
-import io.fencewire.peer.RoleRights;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import java.util.List;
-import io.fencewire.NetworkOwner;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -46,7 +40,9 @@ public class MemberNeighbour extends Neighbour {
       case "flush" -> outcome(network.flush(copyAt(order[1])));
       case "state" -> network.membership().status(PeerId.parse(order[1])).state();
       // Nothing dials this address: "bootstrap" replaces it once the hub has its port.
-      case "create" -> await(NetworkOwner.create(vertx, order[1], "shops", Integer.parseInt(order[2]), "127.0.0.1:1"));
+      case "create" ->
+        await(NetworkOwner.create(
+            vertx, order[1], "shops", Integer.parseInt(order[2]), "127.0.0.1:1"));
       case "owner" -> administer(await(NetworkOwner.open(vertx, order[1])), order[2], order[3]);
       case "restrict" -> restrict(await(NetworkOwner.open(vertx, order[1])), order[2].split(","));
       case "sell" -> sell(Integer.parseInt(order[1]), Integer.parseInt(order[2]));

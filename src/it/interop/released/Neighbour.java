@@ -1,22 +1,13 @@
 package released;
 
-import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.peer.PeerId;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.fencewire.Fencewire;
-import io.fencewire.FencewireOptions;
-import io.fencewire.Node;
-import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PeerStream;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
@@ -233,7 +224,8 @@ public class Neighbour {
   /** Gives jobs to any worker; how many were answered correctly. */
   private int jobs(int count) throws Exception {
     List<Future<Buffer>> answers = IntStream.range(0, count)
-        .mapToObj(i -> network.request("negate", number(i), new PeerRequestOptions().setTimeout(PATIENCE)))
+        .mapToObj(i ->
+            network.request("negate", number(i), new PeerRequestOptions().setTimeout(PATIENCE)))
         .toList();
     int right = 0;
     for (int i = 0; i < count; i++) {

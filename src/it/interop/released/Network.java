@@ -62,7 +62,8 @@ public final class Network {
     try {
       runAll(
           args[6].equals("upgrade")
-              ? List.of(new FleetUpgrade(network, network.folder, released.running(PRESET), built.running(PRESET))::run)
+              ? List.of(new FleetUpgrade(
+                  network, network.folder, released.running(PRESET), built.running(PRESET))::run)
               : network.mixedScenarios(released, built),
           LANES);
       network.hosts.close();
@@ -136,7 +137,8 @@ public final class Network {
     for (Member member : members) {
       member.stop();
     }
-    System.out.println(released.name + " and " + built.name + " have exchanged messages, requests and streams");
+    System.out.println(
+        released.name + " and " + built.name + " have exchanged messages, requests and streams");
   }
 
   /**
@@ -285,7 +287,10 @@ public final class Network {
 
     /** Waits until it has heard all that this one has published. */
     void hears(Member author) throws Exception {
-      same(name + ", messages of " + author.name, MESSAGES, poll("heard " + author.identity, MESSAGES));
+      same(
+          name + ", messages of " + author.name,
+          MESSAGES,
+          poll("heard " + author.identity, MESSAGES));
     }
 
     /** Repeats an order until this comes of it. */

@@ -1,18 +1,16 @@
 package released;
 
-import io.fencewire.api.DeviceQuery;
 import io.fencewire.NetworkOwner;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.DeviceQuery;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileReference;
 import io.fencewire.api.FileStatus;
 import io.fencewire.api.FileTopic;
 import io.fencewire.api.GroupStatus;
-import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
-import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

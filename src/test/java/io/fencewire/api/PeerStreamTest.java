@@ -3,7 +3,6 @@ package io.fencewire.api;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fencewire.Ear;
 import io.fencewire.HandMovedTimers;

@@ -2,7 +2,6 @@ package io.fencewire.api;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;

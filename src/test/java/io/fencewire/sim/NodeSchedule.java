@@ -37,7 +37,8 @@ public final class NodeSchedule implements Schedule {
         new SimNode.Ground(world, swarm, new SimBus(world, weather, rules), net, rules);
     List<SimNode> nodes = new ArrayList<>();
     for (int host = 0; host < swarm.nodes(); host++) {
-      Path book = scratch.resolve(Thread.currentThread().threadId() + "-" + host).resolve("book.json");
+      Path book =
+          scratch.resolve(Thread.currentThread().threadId() + "-" + host).resolve("book.json");
       nodes.add(new SimNode(ground, host, new SimDisk(world, choices.oneIn(4) ? null : book)));
     }
     try {

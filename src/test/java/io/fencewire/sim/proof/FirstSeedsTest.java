@@ -2,7 +2,6 @@ package io.fencewire.sim.proof;
 
 import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
 
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
