@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -25,11 +26,7 @@ record CopyClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
   /** Waits for messages that were published together. Never fails. */
   Future<CopyResult> await(
       Published published, LogRange messages, AwaitCopies wanted, boolean isFile) {
-    RoleInstance writer = published.writer();
-    if (writer == null) {
-      return Future.succeededFuture(
-          failure("the node's JVM runs a release that does not support copies"));
-    }
+    RoleInstance writer = Objects.requireNonNull(published.writer());
     AwaitCopies command = wanted.forMessages(messages);
     return (isFile
             ? whileAlive(

@@ -131,7 +131,7 @@ final class RecordCodec {
     }
   }
 
-  /** An invitation's has the bytes of its key, which earlier releases have in its place. */
+  /** An issuer has its own encoding, which includes its absence. */
   private static final class IssuerForm implements Form {
     @Override
     public void write(Object value, ByteWriter out) {

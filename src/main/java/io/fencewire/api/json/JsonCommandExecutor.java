@@ -137,7 +137,7 @@ public final class JsonCommandExecutor {
     Envelope<Buffer> envelope = request.message();
     PublishOptions options = copiesOfPublish(request);
     request.end();
-    // Without headers it gets no trace either: a released consumer would see that in the body.
+    // Without headers it gets no trace either, as in Java.
     return port.call(() -> port.publish(
             topic,
             EnvelopeCodec.ENVELOPES.encode(envelope),

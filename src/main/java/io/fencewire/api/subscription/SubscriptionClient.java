@@ -268,7 +268,7 @@ public final class SubscriptionClient {
       return time + Objects.requireNonNullElse(part.sleptNanos(), 0L);
     }
     RuntimeEnvironment clocks = RuntimeEnvironment.of(context.owner());
-    return time == null || clock == null // from a JVM of an earlier release
+    return time == null || clock == null // the part has no time
         ? clocks.elapsedNanos() - Objects.requireNonNull(part.batch()).age() * 1_000_000
         : time - clock.at(0) + clocks.sleptNanos().getAsLong();
   }

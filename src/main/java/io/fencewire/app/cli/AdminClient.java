@@ -119,7 +119,7 @@ final class AdminClient {
       JsonArray entries = page.getJsonArray(list);
       if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
         throw new IOException(
-            target + " runs an older version, which has no such list; upgrade the node");
+            target + " has replied without such a list");
       }
       all.addAll(entries);
       problem = problem.isEmpty() ? page.getString("problem", "") : problem;

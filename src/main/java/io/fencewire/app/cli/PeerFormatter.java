@@ -45,7 +45,6 @@ record PeerFormatter(boolean full) {
     return Stream.of(row, member, List.of(path)).flatMap(List::stream).toList();
   }
 
-  /** A node of an earlier release names no path. */
   private static String path(JsonObject connection) {
     String reason = connection.getString("pathReason");
     return connection.getString("path", UNKNOWN) + (reason == null ? "" : " (" + reason + ")");

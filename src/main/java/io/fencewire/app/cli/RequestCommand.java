@@ -277,7 +277,7 @@ public final class RequestCommand implements Callable<Integer> {
     } else if (who != null) {
       question.put("peer", client.identity(who));
     }
-    // An earlier release refuses the field.
+    // Without a flag, the node's default applies.
     return client.post(
         "/request", noDeadline || withDeadline ? question.put("deadline", withDeadline) : question);
   }

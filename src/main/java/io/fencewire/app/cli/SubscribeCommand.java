@@ -121,14 +121,10 @@ public final class SubscribeCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** A path can't carry every name. Plain names use it, because older nodes have no other route. */
+  /** The topic is in the query, because a path can't carry every name. */
   private String path() {
-    String from = fromStart ? "from=start" : last == null ? "" : "last=" + last;
-    return !isPattern && topic.matches("\\w[\\w.-]*")
-        ? "/topics/" + topic + "/messages" + (from.isEmpty() ? "" : "?" + from)
-        : (isPattern ? "/messages?pattern=" : "/messages?topic=")
-            + AdminClient.encode(topic)
-            + (from.isEmpty() ? "" : "&" + from);
+    String from = fromStart ? "&from=start" : last == null ? "" : "&last=" + last;
+    return (isPattern ? "/messages?pattern=" : "/messages?topic=") + AdminClient.encode(topic) + from;
   }
 
   private String line(JsonObject message) {

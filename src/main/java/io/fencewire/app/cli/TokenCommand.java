@@ -104,8 +104,7 @@ public final class TokenCommand {
                   "It is valid at the admin ports of all JVMs of the node. Default: only at this port.")
           boolean isForAllPorts)
       throws IOException {
-    // An earlier release refuses these fields.
-    JsonObject body = isForAllPorts ? JsonObject.of("allPorts", true) : new JsonObject();
+    JsonObject body = JsonObject.of("allPorts", isForAllPorts);
     if (devices != null) {
       body.put("devices", values(devices));
     }

@@ -58,11 +58,11 @@ public sealed interface GossipCommand extends BusRecord {
    * @param jvm the subscriber's JVM
    * @param topic the name of a {@link TopicSelector}
    * @param all whether it replays existing messages, or gets only new ones
-   * @param age how long ago it began, in nanoseconds; for JVMs of a release
+   * @param age how long ago it began, in nanoseconds
    * @param positions its offsets, from this instance or another
    * @param newest replays only this many of the last messages; 0 for all
    * @param after replays only the messages after this one; null for all
-   * @param since when it began, by the receiver's nanosecond clock; null from a JVM of a release.
+   * @param since when it began, by the receiver's nanosecond clock; null for a table and for late batches.
    *     An age leaves out this command's transit time, and loses the messages that overtake it
    * @param credit how many bytes it may be sent ahead; null for the default
    */

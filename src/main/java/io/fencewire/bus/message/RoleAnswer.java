@@ -99,7 +99,7 @@ public sealed interface RoleAnswer extends BusRecord {
    * @param problem why one was not; empty if all were
    * @param keeper the instance that confirms their fsync, by {@link HistoryMessage.AskKept}; null
    *     if they are only in memory
-   * @param writer what counts their copies; null from a JVM of a release
+   * @param writer what counts their copies; null if none was published
    * @param isDenied whether the problem is the policy
    * @param timedOut how many of the last ones have timed out, whatever the problem of others is
    * @param full if not empty, a full retention rule has refused those instead, for this cause

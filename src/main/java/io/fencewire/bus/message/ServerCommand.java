@@ -143,12 +143,7 @@ public sealed interface ServerCommand extends BusRecord {
    *
    * @param store what an instance of gossip can store; absent for the other roles
    */
-  record Hello(RoleInstance instance, StoreCondition store) implements ServerCommand {
-    /** A JVM of release 5 sends no condition. */
-    public Hello {
-      store = Objects.requireNonNullElse(store, StoreCondition.ABSENT);
-    }
-  }
+  record Hello(RoleInstance instance, StoreCondition store) implements ServerCommand {}
 
   /** An instance of a role stops. Published to all servers, not answered. */
   record Bye(RoleInstance instance) implements ServerCommand {}

@@ -75,6 +75,6 @@ final class TopologyProbeCodec {
         in.flag("other peers"),
         in.flag("replica"),
         in.flag("joining"),
-        in.remaining() > 0 ? NodeKind.read(in) : NodeKind.FULL);
+        NodeKind.read(in));
   }
 }
