@@ -155,7 +155,8 @@ class CrawlerTest implements CrawlListener {
         NodeOptions.fromJson(CrawlerNode.configuration(network, null)),
         RawAleoPeer.account(),
         new CrawlOptions(List.of(start), 100, Duration.ofSeconds(15), 8, true),
-        this);
+        this,
+        null);
   }
 
   @Override

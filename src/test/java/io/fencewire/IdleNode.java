@@ -2,6 +2,7 @@ package io.fencewire;
 
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
+import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Role;
 import io.fencewire.refresh.RefreshOptions;
@@ -45,7 +46,11 @@ public final class IdleNode {
         refresh,
         ReachOptions.DEFAULT,
         JournalOptions.NONE,
-        NodeOptions.DRAIN);
+        NodeOptions.DRAIN,
+        MemberOptions.NONE,
+        false,
+        List.of(),
+        null);
   }
 
   /** For a long test: the others probe a former peer's address after two minutes. */

@@ -74,7 +74,7 @@ class Issue3331Test {
 
   static Stream<Named<Function<ConnectionToken, ServerCommand>>> delayedTasks() {
     return Stream.of(
-        Named.of("Ping", t -> new ServerCommand.SendPing(t, Lease.NONE, deadline(), 3331)),
+        Named.of("Ping", t -> new ServerCommand.SendPing(t, Lease.NONE, deadline(), 3331, 0)),
         Named.of("transaction", t -> send(t, new UnconfirmedTransaction(bytes(32), bytes(99)))),
         Named.of("solution", t -> send(t, new UnconfirmedSolution(3331, bytes(80)))));
   }

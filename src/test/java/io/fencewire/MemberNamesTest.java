@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.NodePresence;
 import io.fencewire.api.Presence;
+import io.fencewire.service.presence.PeerRecorder;
 import io.fencewire.service.presence.WitnessVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,7 +63,8 @@ class MemberNamesTest {
   @Test
   void theNodeOfAnOwnerIsNotInPresence() {
     try (PrivateNetworkFixture network = new PrivateNetworkFixture(directory)) {
-      await(network.vertx.deployVerticle(new WitnessVerticle("hub", network.hub.identity())));
+      await(network.vertx.deployVerticle(
+          new WitnessVerticle("hub", network.hub.identity(), new PeerRecorder("hub"))));
       for (int command = 0; command < 8; command++) {
         await(network.owner.list());
       }

@@ -163,11 +163,6 @@ final class GossipLink {
     return !isOurs() && !isPlain();
   }
 
-  /** The same, if either end is an edge node. */
-  boolean isEdgeLink(boolean isEdgeHere) {
-    return isFencewirePeer() && (isEdgeHere || filter != null);
-  }
-
   /** The key that has signed the peer's certificate; null if it has none. */
   @Nullable
   Issuer issuer() {

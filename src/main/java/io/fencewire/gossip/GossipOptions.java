@@ -77,12 +77,6 @@ public record GossipOptions(
     this(journalBytes, validate, form, network, LINGER, Carry.ALL);
   }
 
-  /** These options for an edge node. */
-  public GossipOptions asEdge() {
-    return new GossipOptions(
-        journalBytes, validate, form, network, linger, Carry.WANTED, validationRetry, deduplicates);
-  }
-
   /** The defaults, in a Fencewire network. */
   public static GossipOptions of(Bytes network) {
     return new GossipOptions(JOURNAL_BYTES, VALIDATE, ItemFormat.PRIVATE, network);

@@ -41,7 +41,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -129,29 +128,6 @@ public final class GossipVerticle extends VerticleBase {
    *
    * @param start grows with each start of this identity; 0 is its first one
    */
-  public GossipVerticle(String node, GossipOptions options, SigningIdentity identity, long start) {
-    this(node, options, identity, start, null);
-  }
-
-  /** The same with a journal on disk, if there is one. */
-  public GossipVerticle(
-      String node,
-      GossipOptions options,
-      SigningIdentity identity,
-      long start,
-      @Nullable DiskJournal journal) {
-    this(
-        node,
-        options,
-        identity,
-        start,
-        journal,
-        new SplittableRandom(),
-        System::nanoTime,
-        System::currentTimeMillis);
-  }
-
-  /** The same with this randomness and these clocks. */
   public GossipVerticle(
       String node,
       GossipOptions options,

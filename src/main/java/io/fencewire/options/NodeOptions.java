@@ -68,35 +68,6 @@ public record NodeOptions(
     boolean isWitness,
     List<GroupSpec> groups,
     @Nullable MqttSettings mqtt) {
-  /** The options of a node without an invitation. */
-  public NodeOptions(
-      String node,
-      Set<Role> roles,
-      Path key,
-      ServerOptions server,
-      HeartbeatOptions heartbeat,
-      GossipOptions gossip,
-      RefreshOptions refresh,
-      ReachOptions reach,
-      JournalOptions journal,
-      Duration drain) {
-    this(
-        node,
-        roles,
-        key,
-        server,
-        heartbeat,
-        gossip,
-        refresh,
-        reach,
-        journal,
-        drain,
-        MemberOptions.NONE,
-        false,
-        List.of(),
-        null);
-  }
-
   /** The default of {@link #drain}. */
   public static final Duration DRAIN = Duration.ofSeconds(10);
 

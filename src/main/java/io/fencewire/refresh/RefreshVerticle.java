@@ -52,7 +52,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -163,12 +162,6 @@ public final class RefreshVerticle extends VerticleBase {
    *
    * @param discovery finds addresses to dial; asked now and then while peers are missing
    */
-  public RefreshVerticle(
-      String node, RefreshOptions options, Supplier<Future<List<DialTarget>>> discovery) {
-    this(node, options, discovery, new SplittableRandom(), System::nanoTime);
-  }
-
-  /** The same with this randomness and this clock. */
   public RefreshVerticle(
       String node,
       RefreshOptions options,

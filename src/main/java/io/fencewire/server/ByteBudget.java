@@ -18,11 +18,6 @@ final class ByteBudget {
     return true;
   }
 
-  /** Takes bytes even where there are none left: for the few that must not be refused. */
-  void force(int bytes) {
-    used += bytes;
-  }
-
   /** Gives bytes back. */
   void give(long bytes) {
     used -= bytes;

@@ -63,7 +63,8 @@ class PublishBoundTest {
     assertThat(refused.cause()).isInstanceOf(IllegalStateException.class).hasMessage(FULL);
 
     assertThat(asked.messages()).hasSize(1);
-    NodeBus.answer(last, new Published(Batches.LOG, List.of(7L), "", null));
+    NodeBus.answer(
+        last, new Published(Batches.LOG, List.of(7L), "", null, null, false, 0, "", null));
     assertThat(await(first)).isEqualTo(new MessageId(Batches.LOG, 7));
     assertThat(network.publish("prices", LONG).isComplete()).isFalse();
     assertThat(network.publish("prices", LONG).failed()).isTrue();
@@ -83,7 +84,9 @@ class PublishBoundTest {
     Publish asked = (Publish) next().body();
     assertThat(asked.messages()).hasSize(3);
 
-    NodeBus.answer(last, new Published(Batches.LOG, List.of(1L, 0L, 2L), "no good", null));
+    NodeBus.answer(
+        last,
+        new Published(Batches.LOG, List.of(1L, 0L, 2L), "no good", null, null, false, 0, "", null));
 
     assertThat(await(names.get(0)).number()).isEqualTo(1);
     assertThatThrownBy(() -> await(names.get(1))).hasMessageContaining("no good");

@@ -11,6 +11,7 @@ import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.ServerOptions;
+import io.fencewire.service.presence.PeerRecorder;
 import io.fencewire.service.presence.WitnessVerticle;
 import io.fencewire.storm.PausePeer;
 import io.vertx.core.Vertx;
@@ -111,7 +112,8 @@ class ManyPeersBrowserTest {
         IdleNode.options("hub", server, new HeartbeatOptions(Duration.ofSeconds(1), 0.2)),
         RawPeer.identity(1));
     await(vertx.deployVerticle(node));
-    await(vertx.deployVerticle(new WitnessVerticle("hub", node.identity())));
+    await(
+        vertx.deployVerticle(new WitnessVerticle("hub", node.identity(), new PeerRecorder("hub"))));
     return node.listening();
   }
 

@@ -77,7 +77,7 @@ class ServerClientTest {
     now.set(1_250);
     Future<Answer> ping = on(() -> client.ping(TOKEN, LEASE, 77));
     long deadline = 500_250 + ServerClient.DEADLINE_NANOS;
-    answer(new ServerCommand.SendPing(TOKEN, LEASE, deadline, 77), Outcome.WRITTEN, 500_300);
+    answer(new ServerCommand.SendPing(TOKEN, LEASE, deadline, 77, 0), Outcome.WRITTEN, 500_300);
     assertThat(await(() -> ping)).isEqualTo(new Answer(Outcome.WRITTEN, 500_300));
   }
 

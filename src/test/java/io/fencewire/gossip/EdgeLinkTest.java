@@ -53,7 +53,8 @@ class EdgeLinkTest {
     hub.judgingNanos = 8_000_000_000L;
     till.publish("orders", "second");
     world.run(100);
-    AwaitCopies flush = new AwaitCopies(null, "orders", 1, List.of(hub.id), 20_000, true);
+    AwaitCopies flush =
+        new AwaitCopies(null, "orders", 1, List.of(hub.id), 20_000, true, "", 0, false, false);
     till.turn(() -> till.replication().handle(flush, reply -> {}));
     world.run(7_000);
 

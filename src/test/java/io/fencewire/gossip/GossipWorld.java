@@ -630,8 +630,10 @@ final class GossipWorld {
     List<Published> publish(String topic, List<Bytes> messages) {
       List<Published> answers = new ArrayList<>();
       long time = wall + now / MILLI;
-      turn(() ->
-          gossip.publish(new Publish(topic, messages, now + 5_000 * MILLI), time, answers::add));
+      turn(() -> gossip.publish(
+          new Publish(topic, messages, now + 5_000 * MILLI, List.of(), "", false),
+          time,
+          answers::add));
       return answers;
     }
 

@@ -92,7 +92,8 @@ class HubSourcesTest {
     world.run(5_000);
     till.publish("orders", "first");
     world.run(1_000);
-    AwaitCopies flush = new AwaitCopies(null, "orders", 1, List.of(cache.id), 20_000, true);
+    AwaitCopies flush =
+        new AwaitCopies(null, "orders", 1, List.of(cache.id), 20_000, true, "", 0, false, false);
     till.turn(() -> till.replication().handle(flush, reply -> {}));
     world.run(60_000);
     assertThat(till.sync.requests).anyMatch(one -> one.request() instanceof AckRequest);

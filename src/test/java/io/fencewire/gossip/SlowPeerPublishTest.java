@@ -67,7 +67,10 @@ class SlowPeerPublishTest {
       Publish command = new Publish(
           TOPIC,
           Collections.nCopies(count, Bytes.wrap(new byte[size])),
-          world.now() + (5 - lateSeconds) * 1_000_000_000);
+          world.now() + (5 - lateSeconds) * 1_000_000_000,
+          List.of(),
+          "",
+          false);
       author.turn(() -> author.gossip.publish(command, author.wallMillis(), answer::add));
     }
 

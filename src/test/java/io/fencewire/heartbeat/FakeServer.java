@@ -69,7 +69,7 @@ final class FakeServer {
   }
 
   Prepared prepare(PeerConnection connection, Lease lease) throws Exception {
-    return ask(new RoleMessage.Prepare(connection, lease, 1_000), Prepared.class);
+    return ask(new RoleMessage.Prepare(connection, lease, 1_000, false, null), Prepared.class);
   }
 
   void tell(RoleMessage message) {

@@ -5,6 +5,7 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
+import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -140,7 +141,11 @@ final class Outsider {
         refresh(home),
         ReachOptions.DEFAULT,
         JournalOptions.NONE,
-        NodeOptions.DRAIN);
+        NodeOptions.DRAIN,
+        MemberOptions.NONE,
+        false,
+        List.of(),
+        null);
   }
 
   private RefreshOptions refresh(int home) {

@@ -190,7 +190,11 @@ class RefreshVerticleTest {
     try (TestCluster cluster = new TestCluster()) {
       Vertx member = cluster.join();
       await(member.deployVerticle(new RefreshVerticle(
-          NODE, options(LONG, List.of(), book), () -> Future.succeededFuture(List.of()))));
+          NODE,
+          options(LONG, List.of(), book),
+          () -> Future.succeededFuture(List.of()),
+          new SplittableRandom(),
+          System::nanoTime)));
       NodeBus bus = new NodeBus(member, NODE);
       RoleInstance leader = new RoleInstance(Role.REFRESH, Long.MIN_VALUE, bus.jvm());
       Patience.until(

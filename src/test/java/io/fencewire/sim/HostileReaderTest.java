@@ -138,8 +138,8 @@ class HostileReaderTest {
       filters.add(new TopicFilter(List.of(), List.of(name)));
       for (LogRange log : logs) {
         TABLES.forEach(table -> all.add(pull(log, new TableName(name, table))));
-        all.add(
-            new AckRequest(AckMode.NOW, List.of(new AckQuery(name, log.log(), 1, List.of(log)))));
+        all.add(new AckRequest(
+            AckMode.NOW, List.of(new AckQuery(name, log.log(), 1, List.of(log))), false, null));
         all.add(
             new OffsetRequest(name, "all", List.of(new OffsetQuery(name, log.log(), List.of()))));
         all.add(new HolderRequest(name, null, false, List.of(log)));

@@ -225,7 +225,9 @@ class ReadRightsTest {
         AckMode.NOW,
         List.of(
             new AckQuery(SALES, new LogId(id(till), 1), 1, List.of()),
-            new AckQuery(ORDERS, own, 1, List.of()))));
+            new AckQuery(ORDERS, own, 1, List.of())),
+        false,
+        null));
     assertThat(acks.logs()).map(LogAck::keepsTopic).containsExactly(false, true);
     OffsetReply offsets = (OffsetReply) ask(new OffsetRequest(
         "*",

@@ -109,7 +109,8 @@ final class SimApp extends VerticleBase {
     List<Bytes> messages = List.of(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
     bus.ask(
             bus.addresses().role(Role.GOSSIP),
-            new GossipCommand.Publish(topic, messages, actor.nanoTime() + 5_000_000_000L),
+            new GossipCommand.Publish(
+                topic, messages, actor.nanoTime() + 5_000_000_000L, List.of(), "", false),
             ANSWER_MILLIS,
             Published.class)
         .onSuccess(published ->

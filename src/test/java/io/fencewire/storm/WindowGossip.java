@@ -133,7 +133,7 @@ final class WindowGossip extends VerticleBase {
   /** The tasks of the issue, and a disconnect, each of which must end so. */
   private Future<?> each(ConnectionToken token, Outcome outcome) {
     List<ServerCommand> tasks = List.of(
-        new ServerCommand.SendPing(token, Lease.NONE, StormNode.deadline(), REFUSED_ID),
+        new ServerCommand.SendPing(token, Lease.NONE, StormNode.deadline(), REFUSED_ID, 0),
         send(token, new UnconfirmedTransaction(bytes(32), bytes(99))),
         send(token, new UnconfirmedSolution(REFUSED_ID, bytes(80))),
         close(token));

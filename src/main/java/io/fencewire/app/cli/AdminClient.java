@@ -118,8 +118,7 @@ final class AdminClient {
     while (true) {
       JsonArray entries = page.getJsonArray(list);
       if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
-        throw new IOException(
-            target + " has replied without such a list");
+        throw new IOException(target + " has replied without such a list");
       }
       all.addAll(entries);
       problem = problem.isEmpty() ? page.getString("problem", "") : problem;

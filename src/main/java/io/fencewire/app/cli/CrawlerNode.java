@@ -35,18 +35,8 @@ public final class CrawlerNode {
   private final HeartbeatVerticle heartbeat;
   private final @Nullable MembershipStore membership;
 
-  /**
-   * Creates a crawler.
-   *
-   * @param node the options of {@link #configuration}
-   */
+  /** A crawler with the options of {@link #configuration}. With a membership, it is a member of that private network. */
   public CrawlerNode(
-      NodeOptions node, SigningIdentity identity, CrawlOptions options, CrawlListener listener) {
-    this(node, identity, options, listener, null);
-  }
-
-  /** A crawler that may be a member of a private network. */
-  CrawlerNode(
       NodeOptions given,
       SigningIdentity identity,
       CrawlOptions options,

@@ -124,7 +124,9 @@ public final class SubscribeCommand implements Callable<Integer> {
   /** The topic is in the query, because a path can't carry every name. */
   private String path() {
     String from = fromStart ? "&from=start" : last == null ? "" : "&last=" + last;
-    return (isPattern ? "/messages?pattern=" : "/messages?topic=") + AdminClient.encode(topic) + from;
+    return (isPattern ? "/messages?pattern=" : "/messages?topic=")
+        + AdminClient.encode(topic)
+        + from;
   }
 
   private String line(JsonObject message) {

@@ -41,12 +41,7 @@ public sealed interface CursorEvent {
    * @param lacking further ranges, of which that table lacks values
    */
   record RangesCovered(List<LogRange> ranges, long horizon, int keyTag, List<LogRange> lacking)
-      implements CursorEvent {
-    /** From a table with a key function that lacks nothing. */
-    public RangesCovered(List<LogRange> ranges, long horizon) {
-      this(ranges, horizon, TableRevision.NO_KEY_TAG, List.of());
-    }
-  }
+      implements CursorEvent {}
 
   /** To a table: it is to answer with a {@link TableSummary} of all earlier parts. */
   record SummaryDue(long attempt, long tick) implements CursorEvent {}

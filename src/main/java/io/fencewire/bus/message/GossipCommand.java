@@ -33,11 +33,6 @@ public sealed interface GossipCommand extends BusRecord {
     /** This long after the deadline nothing more is written: the caller soon takes gossip for hung. */
     public static final long LATE_NANOS_MAX = 15_000_000_000L;
 
-    /** One that names no replicas, by identity or by role. */
-    public Publish(String topic, List<Bytes> messages, long deadline) {
-      this(topic, messages, deadline, List.of(), "", false);
-    }
-
     /** The same with its first messages only. */
     public Publish first(int count) {
       return new Publish(topic, messages.subList(0, count), deadline, replicas, role, isSequence);

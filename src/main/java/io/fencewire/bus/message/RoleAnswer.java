@@ -135,11 +135,6 @@ public sealed interface RoleAnswer extends BusRecord {
           log, Collections.nCopies(count, 0L), problem, null, null, false, 0, "", obstacle);
     }
 
-    /** One that names no writer. */
-    public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
-      this(log, numbers, problem, keeper, null, false, 0, "", null);
-    }
-
     /** The policy denies so many messages. */
     public static Published denied(LogId log, int count, String denial) {
       return new Published(

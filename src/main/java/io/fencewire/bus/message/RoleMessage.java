@@ -37,11 +37,6 @@ public sealed interface RoleMessage extends BusRecord {
       long reading,
       boolean isEdge,
       @Nullable Issuer issuer) implements RoleMessage {
-    /** For a peer that carries every topic. */
-    public Prepare(PeerConnection connection, Lease lease, long reading) {
-      this(connection, lease, reading, false, null);
-    }
-
     @Override
     public ServerId serverId() {
       return connection.token().serverId();

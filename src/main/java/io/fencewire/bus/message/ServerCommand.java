@@ -12,7 +12,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,12 +51,7 @@ public sealed interface ServerCommand extends BusRecord {
    * @param idleNanos the ping is skipped, as BUSY, after traffic in both directions within this time
    */
   record SendPing(ConnectionToken token, Lease lease, long deadline, long nonce, long idleNanos)
-      implements ServerCommand {
-    /** A ping that is never skipped. */
-    public SendPing(ConnectionToken token, Lease lease, long deadline, long nonce) {
-      this(token, lease, deadline, nonce, 0);
-    }
-  }
+      implements ServerCommand {}
 
   /** Closes one generation; answered with an {@link ServerAnswer.Answer}. */
   record CloseConnection(ConnectionToken token, long deadline, CloseReason reason)

@@ -255,11 +255,6 @@ public sealed interface SyncMessage extends BusRecord {
 
     /** The most ranges of one log, in a request and in each list of a reply. */
     public static final int RANGES_MAX = 16;
-
-    /** A request without details. */
-    public AckRequest(AckMode mode, List<AckQuery> logs) {
-      this(mode, logs, false, null);
-    }
   }
 
   /** What the reply to an {@link AckRequest} waits for. The order gives the codes on the wire. */
@@ -829,17 +824,6 @@ public sealed interface SyncMessage extends BusRecord {
       implements SyncMessage {
     /** A wait for content lasts while that advances, so its answer may take this long. */
     public static final long WAIT_MILLIS_MAX = 30L * 86_400_000;
-
-    /** Without a role, and with all copies required. */
-    public AwaitCopies(
-        @Nullable LogRange messages,
-        @Nullable String topic,
-        int copies,
-        List<PeerId> replicas,
-        long timeoutMillis,
-        boolean acceptsLoss) {
-      this(messages, topic, copies, replicas, timeoutMillis, acceptsLoss, "", 0, false, false);
-    }
 
     /** How many copies are required. */
     public int minimum() {

@@ -3,9 +3,7 @@ package io.fencewire.bus.message;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/**
- * The bits of a table's revision in a catalog: a counter, a key tag, and a flag.
- */
+/** The bits of a table's revision in a catalog: a counter, a key tag, and a flag. */
 public final class TableRevision {
   /** The key tag of a table with a key function. */
   public static final int NO_KEY_TAG = 0;

@@ -72,9 +72,6 @@ final class TopologyProbeCodec {
   static ProbeReply decodeReply(byte[] body) throws WireException {
     ByteReader in = new ByteReader(body, 0, body.length);
     return new ProbeReply(
-        in.flag("other peers"),
-        in.flag("replica"),
-        in.flag("joining"),
-        NodeKind.read(in));
+        in.flag("other peers"), in.flag("replica"), in.flag("joining"), NodeKind.read(in));
   }
 }

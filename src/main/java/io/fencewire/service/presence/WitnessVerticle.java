@@ -73,12 +73,7 @@ public final class WitnessVerticle extends VerticleBase implements PeerRecorder.
   private PresenceLedger ledger;
   private Future<?> registration;
 
-  /** The witness of the node with this name and identity. */
-  public WitnessVerticle(String node, PeerId self) {
-    this(node, self, new PeerRecorder(node));
-  }
-
-  /** The same beside a device list, which has the same recorder. */
+  /** The witness of this node. A device list beside it has the same recorder. */
   public WitnessVerticle(String node, PeerId self, PeerRecorder recorder) {
     this.recorder = recorder;
     this.node = node;

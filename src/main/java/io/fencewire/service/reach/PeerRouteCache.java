@@ -3,7 +3,6 @@ package io.fencewire.service.reach;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -101,10 +100,5 @@ final class PeerRouteCache {
         (same, owner) -> owner.retryAt - now > waitNanos
             ? owner
             : new Owner(owner.peer, now + waitNanos, owner.backoffNanos));
-  }
-
-  /** The numbers of records and of dialled addresses. */
-  List<Integer> sizes() {
-    return List.of(records.size(), dialled.size());
   }
 }

@@ -40,12 +40,6 @@ public record ReachOptions(
         ask, passBytes, card, circuits, circuitsPerPeer, isGateway, true, sharesAddresses);
   }
 
-  /** The same with direct connections. */
-  public ReachOptions withDirect() {
-    return new ReachOptions(
-        ask, passBytes, card, circuits, circuitsPerPeer, isGateway, usesLan, true);
-  }
-
   /** Members are no strangers, so the defaults follow the inbound slots, as far as the heap allows. */
   public ReachOptions inPrivateNetwork(int inboundMax, long heapBytes) {
     int total = circuits > 0

@@ -65,6 +65,11 @@ class PublishGeneratorTest {
                   Batches.LOG,
                   Collections.nCopies(all, refusing ? 0L : 1L),
                   refusing ? "too many of them" : "",
+                  null,
+                  null,
+                  false,
+                  0,
+                  "",
                   null));
           if (!refusing) {
             subscribers.forEach(subscriber -> subscriber.give(publish));

@@ -182,11 +182,11 @@ class SendDelayerTest {
   }
 
   private static ServerCommand ping() {
-    return new ServerCommand.SendPing(CONNECTION.token(), Lease.NONE, 0, 1);
+    return new ServerCommand.SendPing(CONNECTION.token(), Lease.NONE, 0, 1, 0);
   }
 
   private Future<ServerAnswer> ping(ConnectionToken token) {
-    return ask(new ServerCommand.SendPing(token, Lease.NONE, 0, 1));
+    return ask(new ServerCommand.SendPing(token, Lease.NONE, 0, 1, 0));
   }
 
   private Future<ServerAnswer> ask(ServerCommand command) {

@@ -141,8 +141,8 @@ class SyncCodecCopiesTest {
     Bytes detailed = SyncCodec.encodeReply(WITH_DETAILS);
 
     assertThat(roundTrip(plain)).isEqualTo(plain);
-    assertThatThrownBy(
-            () -> SyncCodec.decodeReply(detailed, new AckRequest(AckMode.FSYNCED, QUERIES)))
+    assertThatThrownBy(() ->
+            SyncCodec.decodeReply(detailed, new AckRequest(AckMode.FSYNCED, QUERIES, false, null)))
         .isInstanceOf(WireException.class)
         .hasMessage("reply 11 does not match the request");
   }

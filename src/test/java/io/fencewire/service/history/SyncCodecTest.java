@@ -65,8 +65,10 @@ class SyncCodecTest {
       new HolderRequest(TOPIC, "stock", true, List.of(new LogRange(LOG, 2, 8)));
   static final AckRequest ACK = new AckRequest(
       AckMode.FSYNCED_NAMED,
-      List.of(new AckQuery(
-          TOPIC, LOG, 7, List.of(new LogRange(LOG, 2, 3), new LogRange(LOG, 9, 900)))));
+      List.of(
+          new AckQuery(TOPIC, LOG, 7, List.of(new LogRange(LOG, 2, 3), new LogRange(LOG, 9, 900)))),
+      false,
+      null);
 
   static Stream<SyncCodec.Call> calls() {
     return Stream.of(

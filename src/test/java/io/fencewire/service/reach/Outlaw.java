@@ -16,6 +16,7 @@ import io.fencewire.server.ServerOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -45,7 +46,15 @@ record Outlaw(PeerNetwork network, PeerId identity, String address, PeerServerVe
         ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS);
     GossipOptions gossip = GossipOptions.of(options.profile().genesis().slice(0, 32));
     PeerServerVerticle server = new PeerServerVerticle(name, listener.apply(options), identity);
-    await(vertx.deployVerticle(new GossipVerticle(name, gossip, identity, 1)));
+    await(vertx.deployVerticle(new GossipVerticle(
+        name,
+        gossip,
+        identity,
+        1,
+        null,
+        new SplittableRandom(),
+        System::nanoTime,
+        System::currentTimeMillis)));
     await(vertx.deployVerticle(server));
     return new Outlaw(
         PeerNetwork.of(vertx, name),

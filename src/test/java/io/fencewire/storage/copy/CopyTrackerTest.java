@@ -322,7 +322,9 @@ class CopyTrackerTest {
     for (String topic : List.of("unused", "t0", "t0")) {
       engine
           .copies()
-          .await(new AwaitCopies(null, topic, 1, List.of(HUB), 20_000, true), results::add);
+          .await(
+              new AwaitCopies(null, topic, 1, List.of(HUB), 20_000, true, "", 0, false, false),
+              results::add);
     }
     assertThat(results).extracting(CopyResult::abandoned).containsExactly(0L, abandoned, 0L);
     assertThat(results.get(1).problem().isEmpty()).isEqualTo(hasCopy);
@@ -581,7 +583,10 @@ class CopyTrackerTest {
   private void await(@Nullable LogRange messages) {
     engine
         .copies()
-        .await(new AwaitCopies(messages, null, 1, List.of(HUB), 20_000, acceptsLoss), results::add);
+        .await(
+            new AwaitCopies(
+                messages, null, 1, List.of(HUB), 20_000, acceptsLoss, "", 0, false, false),
+            results::add);
     pass(1);
   }
 

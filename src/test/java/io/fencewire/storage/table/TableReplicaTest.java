@@ -10,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.TableRevision;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -98,7 +99,8 @@ class TableReplicaTest {
             new FromSnapshot(
                 horizon, compaction == null ? Bytes.EMPTY : compaction.masks().get(i))));
       }
-      parts.add(Delivery.Part.ofEvent(new RangesCovered(reply.omitted(), horizon)));
+      parts.add(Delivery.Part.ofEvent(
+          new RangesCovered(reply.omitted(), horizon, TableRevision.NO_KEY_TAG, List.of())));
       reply.omitted().forEach(wanted::remove);
       reply.absent().forEach(wanted::remove);
     }
@@ -198,8 +200,8 @@ class TableReplicaTest {
     publish(1, "tea=1");
     TableReplica table = table(SMALL, parts(log));
     publish(1, "milk=1");
-    List<Delivery.Part> claim =
-        List.of(Delivery.Part.ofEvent(new RangesCovered(everything(), Long.MAX_VALUE)));
+    List<Delivery.Part> claim = List.of(Delivery.Part.ofEvent(
+        new RangesCovered(everything(), Long.MAX_VALUE, TableRevision.NO_KEY_TAG, List.of())));
     audit(take(table, claim), claim, false);
     assertThat(table.table().keys()).containsExactly("tea");
     audit(take(table, parts(log)), parts(log), false);
