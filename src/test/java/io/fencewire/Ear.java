@@ -42,7 +42,13 @@ public final class Ear {
   public static Ear asSilentRole(Vertx vertx, NodeBus bus, Role role) {
     Ear ear = new Ear(role.word());
     await(new RoleAnnouncer(
-            vertx, bus, new RoleAnnouncer.Start(role, 1, System::nanoTime), ear.unheard::add)
+            vertx, bus, new RoleAnnouncer.Start(role, 1, System::nanoTime), message -> {
+              if (message.body()
+                  instanceof RoleQuestion.AskHeard) { // else a server's stop waits for it
+                NodeBus.answer(message, new RoleAnswer.Taken());
+              }
+              ear.unheard.add(message);
+            })
         .begin());
     return ear;
   }

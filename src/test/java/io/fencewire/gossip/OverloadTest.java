@@ -7,6 +7,7 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ class OverloadTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2})
+  @Tag("slow")
   void twiceTheCapacityOnlyDelays(long seed) {
     GossipWorld world = new GossipWorld(seed);
     Node hub = world.node().checking(CAPACITY, BUDGET);

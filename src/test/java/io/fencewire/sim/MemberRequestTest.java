@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class MemberRequestTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredSimultaneousRequestsSucceedAcrossHubsAndGateways() {
     SimLan lan = new SimLan(net.fleet.net);
     PresetHost gateway = net.add(PresetHost.Kind.GATEWAY, lan);
@@ -56,6 +58,7 @@ class MemberRequestTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandSimultaneousLookupsWaitForEachOther() {
     List<PresetHost> devices =
         Stream.generate(() -> net.add(PresetHost.Kind.DEVICE, null)).limit(5).toList();
@@ -144,6 +147,7 @@ class MemberRequestTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void withStalledLinksQueuedHandlersAndWrongClocksNoHandlerStartsAfterItsDeadline(
       boolean hasDeadline) {
     PresetHost device = net.add(PresetHost.Kind.DEVICE, null);
