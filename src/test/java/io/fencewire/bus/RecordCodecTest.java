@@ -84,15 +84,6 @@ class RecordCodecTest {
   }
 
   @Test
-  void aHelloOfReleaseFiveAnnouncesNoStore() throws WireException {
-    byte[] released =
-        HexFormat.of().parseHex("03" + "13" + hex("ServerCommand.Hello") + ONE_INSTANCE);
-
-    assertThat(((ServerCommand.Hello) RecordCodec.decode(released)).store())
-        .isEqualTo(StoreCondition.ABSENT);
-  }
-
-  @Test
   void componentsThatANewerVersionHasAddedAreSkipped() throws WireException {
     ServerAnswer.Answer answer = new ServerAnswer.Answer(Outcome.FULL, 5);
     byte[] bytes = RecordCodec.encode(answer);

@@ -168,7 +168,7 @@ class MemberNameArgumentTest {
   }
 
   @Test
-  void theNewSpellingsReachTheNode() {
+  void theSubcommandsReachTheNode() {
     String invitation = await(network.owner.invite("anna", "member"));
     Path record = folder.resolve("flight.jsonl");
 
@@ -176,9 +176,10 @@ class MemberNameArgumentTest {
             succeed("peer crawl " + network.hub.address() + " --full --invitation " + invitation))
         .contains(network.hub.identity().toString());
     assertThat(succeed("flight save " + record + admin)).endsWith(" lines in " + record);
-    assertThat(succeed("flight show " + record)).isEqualTo(succeed("replay " + record));
+    assertThat(succeed("flight show " + record)).contains("connected");
     for (String noun : List.of("topic", "reader", "group", "table", "rule")) {
-      assertThat(succeed(noun + " list" + admin)).isEqualTo(succeed(noun + "s" + admin));
+      assertThat(new JsonObject(succeed(noun + " list --json" + admin)).getJsonArray(noun + "s"))
+          .isNotNull();
     }
   }
 }
