@@ -161,7 +161,7 @@ class BlockingHandlerTest {
     await(till.network().connect(shop.address()));
     elsewhere.setPeriodic(1, 100, timer -> {
       if (!blocked.future().isComplete()) { // none of them need succeed
-        var unused = Future.join(
+        var _ = Future.join(
             till.network().publish("orders", BODY),
             till.network().request(shop.identity(), "orders", BODY),
             till.network().openStream(shop.identity(), "orders"));
@@ -181,7 +181,7 @@ class BlockingHandlerTest {
   private void register(PeerNetwork network, Callback kind) {
     Topic<String> orders =
         network.topic("orders", Codec.<String>of(Buffer::buffer, Buffer::toString));
-    Object unused = switch (kind) {
+    Object _ = switch (kind) {
       case SUBSCRIBER -> orders.subscribe().handler(this::block);
       case READER -> orders.read("billing", order -> block(Future.succeededFuture()));
       case REQUEST_HANDLER ->
@@ -190,9 +190,7 @@ class BlockingHandlerTest {
       case VALIDATOR -> orders.validate(order -> block(Future.succeededFuture(Judgement.ACCEPT)));
       case TABLE_LISTENER -> orders.latest(Key::of).onChange(this::block);
       case TABLE_RULE ->
-        orders
-            .publish("milk")
-            .map(id -> orders.latest("last", Key::of, (unusedOne, unusedOther) -> block(0)));
+        orders.publish("milk").map(id -> orders.latest("last", Key::of, (_, _) -> block(0)));
       case EVENT_LISTENER -> network.onEvent(this::block);
       case STATUS_LISTENER -> network.onSyncStatus(this::block);
       case PUBLISHED -> orders.publish("tea").onComplete(this::block);

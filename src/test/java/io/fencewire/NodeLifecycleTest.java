@@ -128,7 +128,7 @@ class NodeLifecycleTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 4, 8, 12, 16, 24, 32, 48, 64})
   void anAbortedStartReleasesItsKeyAndFolder(int millis) {
-    var unused = Fencewire.start(vertx, options);
+    var _ = Fencewire.start(vertx, options);
     await(next.timer(1 + millis));
 
     await(vertx.close());

@@ -133,7 +133,7 @@ class StalledDiskTest {
     Patience.until(() -> !handled.isEmpty(), () -> "no order has arrived");
 
     for (int i = 0; i < 30; i++) {
-      var unused = network
+      var _ = network
           .topic("prices" + i, Codec.<String>of(Buffer::buffer, Buffer::toString))
           .latest(Key::of);
       assertThat(await(till.request(shop.identity(), "ping", BODY))).isEqualTo(BODY);

@@ -140,7 +140,7 @@ final class FencewireNodes implements Network {
 
   @Override
   public void broadcast(int author, byte[] payload) {
-    var unused = nodes
+    var _ = nodes
         .get(author)
         .publish("bench", Buffer.buffer(payload))
         .onFailure(problem -> System.err.println("not published: " + problem.getMessage()));

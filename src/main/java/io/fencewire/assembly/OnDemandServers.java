@@ -148,7 +148,7 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
         stream,
         () -> {
           stream.resume(); // discards further data
-          var unused = stream.end(); // fails only if the stream is already closed
+          var _ = stream.end(); // fails only if the stream is already closed
         },
         () -> stream.reset(RETRY));
   }

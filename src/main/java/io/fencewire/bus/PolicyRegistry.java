@@ -106,9 +106,9 @@ public final class PolicyRegistry {
     // The node has verified all that it announces.
     PolicyState copy =
         new PolicyState(network, self, PolicyVersion.NONE, (signer, message, signature) -> true);
-    var unused = copy.onChange(() -> announce(vertx, bus));
+    var _ = copy.onChange(() -> announce(vertx, bus));
     // An application here may name a role that the node does not follow yet.
-    unused = copy.hubs()
+    var _ = copy.hubs()
         .onChange(() -> bus.publish(
             bus.addresses().policies(), new MemberMessage.AskNotices(copy.hubs().roles())));
     map(vertx, FOLLOWED).put(node, new Entry(copy));

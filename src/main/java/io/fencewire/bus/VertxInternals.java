@@ -213,8 +213,8 @@ public final class VertxInternals {
         .transport()
         .eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, 1, threads, 50);
     loop.set(group.next());
-    var unused = eventLoops(vertx).terminationFuture().addListener(ended -> {
-      var unusedEnd = group.shutdownGracefully(0, 10, TimeUnit.SECONDS);
+    var _ = eventLoops(vertx).terminationFuture().addListener(ended -> {
+      var _ = group.shutdownGracefully(0, 10, TimeUnit.SECONDS);
     });
     return group.next();
   }

@@ -77,24 +77,21 @@ final class GossipReceiver {
 
   void received(GossipLink link, WireMessage message, long now) {
     link.heard(now);
-    if (message instanceof Batch batch) {
-      came(link, batch, now);
-    } else if (message instanceof HaveBatchesMessage have) {
-      List<LogRange> ranges = link.scope().isAll()
-          ? have.ranges()
-          : have.ranges().stream().filter(range -> !isHidden(link, range)).toList();
-      ranges.forEach(range -> announced(link, range, ranges.size() == 1, now));
-      link.confirm(ranges.stream().filter(range -> isRepeat(range, now)).toList());
-    } else if (message instanceof TopicFilter filter) {
-      filters.received(link, filter);
-    } else if (message instanceof WantBatchesMessage want) {
-      want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
-    } else if (message instanceof StopPushMessage stop) {
-      stop.logs().forEach(log -> stopped(link, log, now));
-    } else if (message instanceof BatchesGoneMessage gone) {
-      gone.ranges().forEach(range -> repair.gone(link, range, now));
-    } else {
-      plain.came(link, message);
+    switch (message) {
+      case Batch batch -> came(link, batch, now);
+      case HaveBatchesMessage have -> {
+        List<LogRange> ranges = link.scope().isAll()
+            ? have.ranges()
+            : have.ranges().stream().filter(range -> !isHidden(link, range)).toList();
+        ranges.forEach(range -> announced(link, range, ranges.size() == 1, now));
+        link.confirm(ranges.stream().filter(range -> isRepeat(range, now)).toList());
+      }
+      case TopicFilter filter -> filters.received(link, filter);
+      case WantBatchesMessage want ->
+        want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
+      case StopPushMessage stop -> stop.logs().forEach(log -> stopped(link, log, now));
+      case BatchesGoneMessage gone -> gone.ranges().forEach(range -> repair.gone(link, range, now));
+      default -> plain.came(link, message);
     }
   }
 

@@ -95,18 +95,18 @@ public final class HeartbeatVerticle extends VerticleBase {
 
   private void receive(Message<BusRecord> message) {
     BusRecord record = message.body();
-    if (record instanceof RoleMessage said) {
-      if (client.heard(said) || !(said instanceof Snapshot)) {
-        hear(message, said, nanoTime.getAsLong());
+    switch (record) {
+      case RoleMessage said -> {
+        if (client.heard(said) || !(said instanceof Snapshot)) {
+          hear(message, said, nanoTime.getAsLong());
+        }
       }
-    } else if (record instanceof RoleQuestion.AskStats) {
-      NodeBus.answer(message, stats());
-    } else if (record instanceof AskRtts) {
-      NodeBus.answer(message, new RttsAnswer(heartbeats.rtts()));
-    } else {
-      LOG.warn(
-          "the heartbeat ignored an unexpected bus record: {}",
-          record.getClass().getSimpleName());
+      case RoleQuestion.AskStats _ -> NodeBus.answer(message, stats());
+      case AskRtts _ -> NodeBus.answer(message, new RttsAnswer(heartbeats.rtts()));
+      default ->
+        LOG.warn(
+            "the heartbeat ignored an unexpected bus record: {}",
+            record.getClass().getSimpleName());
     }
   }
 

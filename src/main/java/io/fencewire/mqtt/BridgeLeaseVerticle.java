@@ -71,7 +71,7 @@ final class BridgeLeaseVerticle extends VerticleBase {
       throw new IllegalArgumentException("the topic '" + route.topic()
           + "' needs a member name, and only a private network has those");
     }
-    var unused = network.topic(route.topicOf("name")); // it throws if the topic's name is invalid
+    var _ = network.topic(route.topicOf("name")); // it throws if the topic's name is invalid
   }
 
   /** While the cluster does not answer, a running bridge goes on, and a standby waits. */

@@ -300,7 +300,7 @@ final class BrokerConnection {
   }
 
   private void abort(String reason) {
-    var unused = end(reason, MqttProperties.NO_PROPERTIES); // it never fails
+    var _ = end(reason, MqttProperties.NO_PROPERTIES); // it never fails
   }
 
   private Future<Void> end(String reason, MqttProperties properties) {

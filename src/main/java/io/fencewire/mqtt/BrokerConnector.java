@@ -105,7 +105,7 @@ final class BrokerConnector {
     BrokerConnection ended = connection;
     connection = null;
     if (ended != null) {
-      var unused = ended.close(false); // it never fails
+      var _ = ended.close(false); // it never fails
     }
   }
 

@@ -39,8 +39,7 @@ final class DropMonitor {
   Future<?> opened(BrokerConnection connection) {
     awaitsFirstCount = true;
     // If no count comes, for whatever reason, a tick says so.
-    var unused =
-        connection.subscribe(MqttSubscriptionOption.onlyFromQos(MqttQoS.AT_MOST_ONCE), DROPS);
+    var _ = connection.subscribe(MqttSubscriptionOption.onlyFromQos(MqttQoS.AT_MOST_ONCE), DROPS);
     if (skipsProbe) {
       skipsProbe = false;
       return Future.succeededFuture();

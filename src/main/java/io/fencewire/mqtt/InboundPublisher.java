@@ -176,22 +176,25 @@ final class InboundPublisher {
   private void published(List<Delivery<Received>> batch, List<Future<MessageId>> results) {
     int stored = (int) results.stream().takeWhile(Future::succeeded).count();
     Throwable failure = stored == batch.size() ? null : results.get(stored).cause();
-    if (failure instanceof NotStoredException unstored) {
-      long taken = results.stream()
-          .takeWhile(one -> one.succeeded() || one.cause() instanceof NotStoredException)
-          .count();
-      stall(batch, unstored, () -> awaitDisk(batch, (int) taken, unstored));
-    } else if (failure instanceof IllegalArgumentException) {
-      refused(batch.get(stored).message().envelope(), String.valueOf(failure.getMessage()));
-      advance(stored + 1);
-    } else if (failure == null) {
-      advance(stored);
-    } else {
-      queue.end(stored);
-      stall(batch, failure, this::publish);
-      if (failure instanceof RetentionFullException) {
-        requestCopies(batch.get(0).route());
-        retrySoon(stored > 0);
+    switch (failure) {
+      case NotStoredException unstored -> {
+        long taken = results.stream()
+            .takeWhile(one -> one.succeeded() || one.cause() instanceof NotStoredException)
+            .count();
+        stall(batch, unstored, () -> awaitDisk(batch, (int) taken, unstored));
+      }
+      case IllegalArgumentException _ -> {
+        refused(batch.get(stored).message().envelope(), String.valueOf(failure.getMessage()));
+        advance(stored + 1);
+      }
+      case null -> advance(stored);
+      default -> {
+        queue.end(stored);
+        stall(batch, failure, this::publish);
+        if (failure instanceof RetentionFullException) {
+          requestCopies(batch.get(0).route());
+          retrySoon(stored > 0);
+        }
       }
     }
   }

@@ -31,7 +31,7 @@ public final class DialKeys {
    * @throws IllegalArgumentException if they don't go together
    */
   public static Map<String, Object> given(NodeSettings settings) {
-    var unused = ProxyKeys.settings(settings);
+    var _ = ProxyKeys.settings(settings);
     return all().stream()
         .filter(settings::isGiven)
         .collect(Collectors.toMap(OptionKey::name, key -> written(key, settings)));

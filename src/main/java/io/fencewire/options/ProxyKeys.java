@@ -51,7 +51,7 @@ final class ProxyKeys {
       "proxy.bypass",
       OptionType.list(
           "a list such as [\"local\", \"10.1.0.0/16\", \"shop.example.org\"]", entry -> {
-            var unused = ProxyRules.parseBypass(entry);
+            var _ = ProxyRules.parseBypass(entry);
             return entry;
           }),
       List.of(ProxyRules.LOCAL),

@@ -32,7 +32,7 @@ final class WebSocketKeys {
   static final OptionKey<List<String>> PROXIES = OptionKey.of(
       "webSocket.proxies",
       OptionType.list("a list such as [\"127.0.0.1\", \"10.1.0.0/16\"]", entry -> {
-        var unused = TrustedProxies.parse(entry);
+        var _ = TrustedProxies.parse(entry);
         return entry;
       }),
       List.of(),

@@ -36,33 +36,33 @@ record CommandHandler(
   void handle(Message<BusRecord> message) {
     long now = nanoTime.getAsLong();
     BusRecord command = message.body();
-    if (command instanceof ServerCommand.Writes turn) {
-      server.sendAll(now, () -> write(turn, now));
-    } else if (command instanceof ServerCommand.Send send) {
-      Permit permit = new Permit(send.token(), send.lease(), send.deadline());
-      byte[] frame = Frame.encode(send.message());
-      answer(message, server.send(permit, send.message(), frame, now), now);
-    } else if (command instanceof ServerCommand.SendPing ping) {
-      NodeBus.answer(message, ping(ping, now));
-    } else if (command instanceof ServerCommand.CloseConnection close) {
-      Permit permit = new Permit(close.token(), Lease.NONE, close.deadline());
-      answer(message, server.close(permit, close.reason(), now), now);
-    } else if (command instanceof ServerCommand.Yield order) {
-      answer(message, server.giveWay(order.token(), order.stronger(), order.deadline(), now), now);
-    } else if (command instanceof ServerCommand.Ask ask) {
-      server.exchange(
-          now,
-          exchanges -> exchanges.ask(
-              ask,
-              now,
-              answer ->
-                  NodeBus.answer(message, new Replied(answer.failure(), answer.body(), now))));
-    } else if (command instanceof ServerCommand.Open open) {
-      server.exchange(now, exchanges -> NodeBus.answer(message, exchanges.open(open, now)));
-    } else if (command instanceof ServerCommand.Say say) {
-      server.exchange(now, exchanges -> exchanges.say(say));
-    } else {
-      handleWholeNode(message, command, now);
+    switch (command) {
+      case ServerCommand.Writes turn -> server.sendAll(now, () -> write(turn, now));
+      case ServerCommand.Send send -> {
+        Permit permit = new Permit(send.token(), send.lease(), send.deadline());
+        byte[] frame = Frame.encode(send.message());
+        answer(message, server.send(permit, send.message(), frame, now), now);
+      }
+      case ServerCommand.SendPing ping -> NodeBus.answer(message, ping(ping, now));
+      case ServerCommand.CloseConnection close -> {
+        Permit permit = new Permit(close.token(), Lease.NONE, close.deadline());
+        answer(message, server.close(permit, close.reason(), now), now);
+      }
+      case ServerCommand.Yield order ->
+        answer(
+            message, server.giveWay(order.token(), order.stronger(), order.deadline(), now), now);
+      case ServerCommand.Ask ask ->
+        server.exchange(
+            now,
+            exchanges -> exchanges.ask(
+                ask,
+                now,
+                answer ->
+                    NodeBus.answer(message, new Replied(answer.failure(), answer.body(), now))));
+      case ServerCommand.Open open ->
+        server.exchange(now, exchanges -> NodeBus.answer(message, exchanges.open(open, now)));
+      case ServerCommand.Say say -> server.exchange(now, exchanges -> exchanges.say(say));
+      default -> handleWholeNode(message, command, now);
     }
   }
 
@@ -95,47 +95,46 @@ record CommandHandler(
   }
 
   private void handleWholeNode(Message<BusRecord> message, BusRecord command, long now) {
-    if (command instanceof ServerCommand.Connect connect) {
-      if (now - connect.deadline() > 0) {
-        NodeBus.answer(message, ConnectAnswer.undone(Outcome.EXPIRED, now));
-      } else {
-        dialing.connect(
-            connect.target(),
-            connect.looks(),
-            connect.expected(),
-            answer -> NodeBus.answer(message, answer));
+    switch (command) {
+      case ServerCommand.Connect connect -> {
+        if (now - connect.deadline() > 0) {
+          NodeBus.answer(message, ConnectAnswer.undone(Outcome.EXPIRED, now));
+        } else {
+          dialing.connect(
+              connect.target(),
+              connect.looks(),
+              connect.expected(),
+              answer -> NodeBus.answer(message, answer));
+        }
       }
-    } else if (command instanceof ServerCommand.Inspect) {
-      NodeBus.answer(message, bus.snapshot());
-    } else if (command instanceof ServerCommand.InspectPeers some) {
-      NodeBus.answer(message, bus.snapshotOf(some.peers()));
-    } else if (command instanceof ServerCommand.Ban ban) {
-      answer(message, ban(ban, now), now);
-    } else if (command instanceof ServerCommand.TellBlocks tell) {
-      NodeBus.answer(message, blocks(tell, now));
-    } else if (command instanceof ServerCommand.AskLoads) {
-      NodeBus.answer(message, loads(now));
-    } else if (command instanceof ServerCommand.AskHandshakes) {
-      ConnectionTable table = server.table();
-      NodeBus.answer(message, new HandshakesAnswer(table.size() != table.held(), now));
-    } else if (command instanceof ServerCommand.AskProgress ask) {
-      ServerConnection connection = server.table().of(ask.peer());
-      NodeBus.answer(
-          message,
-          new ProgressAnswer(connection == null ? 0 : connection.activity().partialBytes(), now));
-    } else if (command instanceof ServerCommand.AskEnds ask) {
-      ServerConnection connection = server.table().at(ask.token());
-      NodeBus.answer(
-          message,
-          new EndsAnswer(connection == null ? null : connection.socket().ends(), now));
-    } else if (command instanceof ServerCommand.AskRefusals) {
-      NodeBus.answer(message, new RefusalsAnswer(bus.refusals().list(now), now));
-    } else if (command instanceof ServerCommand.AskFlight) {
-      bus.flight().answer(message);
-    } else if (command instanceof ServerCommand.AskStats) {
-      NodeBus.answer(message, stats(now));
-    } else {
-      NodeBus.fail(message, 400, "unknown server command " + command.getClass().getSimpleName());
+      case ServerCommand.Inspect _ -> NodeBus.answer(message, bus.snapshot());
+      case ServerCommand.InspectPeers some -> NodeBus.answer(message, bus.snapshotOf(some.peers()));
+      case ServerCommand.Ban ban -> answer(message, ban(ban, now), now);
+      case ServerCommand.TellBlocks tell -> NodeBus.answer(message, blocks(tell, now));
+      case ServerCommand.AskLoads _ -> NodeBus.answer(message, loads(now));
+      case ServerCommand.AskHandshakes _ -> {
+        ConnectionTable table = server.table();
+        NodeBus.answer(message, new HandshakesAnswer(table.size() != table.held(), now));
+      }
+      case ServerCommand.AskProgress ask -> {
+        ServerConnection connection = server.table().of(ask.peer());
+        NodeBus.answer(
+            message,
+            new ProgressAnswer(connection == null ? 0 : connection.activity().partialBytes(), now));
+      }
+      case ServerCommand.AskEnds ask -> {
+        ServerConnection connection = server.table().at(ask.token());
+        NodeBus.answer(
+            message,
+            new EndsAnswer(connection == null ? null : connection.socket().ends(), now));
+      }
+      case ServerCommand.AskRefusals _ ->
+        NodeBus.answer(message, new RefusalsAnswer(bus.refusals().list(now), now));
+      case ServerCommand.AskFlight _ -> bus.flight().answer(message);
+      case ServerCommand.AskStats _ -> NodeBus.answer(message, stats(now));
+      default ->
+        NodeBus.fail(
+            message, 400, "unknown server command " + command.getClass().getSimpleName());
     }
   }
 

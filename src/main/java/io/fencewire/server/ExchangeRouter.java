@@ -194,64 +194,69 @@ final class ExchangeRouter {
   void received(ServerConnection connection, WireMessage message, int size, long now)
       throws WireException {
     connection.exchanged(now, connection.requests().isInternal(message));
-    if (message instanceof Request request) {
-      connection.requests().drain().received(request, now);
-      String denial = members.denial(connection, false, request.topic());
-      if (denial != null) {
-        connection.rate().take(size, now);
-        // REFUSED would mean that it may have been processed.
-        reject(
-            connection,
-            new Reply(
-                request.id(),
-                Failure.NO_HANDLER,
-                Bytes.wrap(denial.getBytes(StandardCharsets.UTF_8))));
-      } else if (request.topic().equals(RequestDeadlineFormat.TOPIC)
-          && connection.requests().begin(request)) {
-        long remaining =
-            connection.requests().remainingNanos(request.call(), now, port.sleptNanos());
-        if (remaining <= 0) {
+    switch (message) {
+      case Request request -> {
+        connection.requests().drain().received(request, now);
+        String denial = members.denial(connection, false, request.topic());
+        if (denial != null) {
+          connection.rate().take(size, now);
+          // REFUSED would mean that it may have been processed.
+          reject(
+              connection,
+              new Reply(
+                  request.id(),
+                  Failure.NO_HANDLER,
+                  Bytes.wrap(denial.getBytes(StandardCharsets.UTF_8))));
+        } else if (request.topic().equals(RequestDeadlineFormat.TOPIC)
+            && connection.requests().begin(request)) {
+          long remaining =
+              connection.requests().remainingNanos(request.call(), now, port.sleptNanos());
+          if (remaining <= 0) {
+            connection.rate().take(size, now);
+          }
+          connection
+              .requests()
+              .reply(new Reply(request.id(), null, RequestDeadlineFormat.reply(remaining)), true);
+          writeReplies(connection);
+        } else if (!stopping && connection.requests().begin(request)) {
+          counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
+          port.requested(connection, request);
+        } else {
+          connection.rate().take(size, now); // it costs the peer nothing to ask again
+          refuse(connection, request);
+        }
+      }
+      case Reply reply -> {
+        if (!connection.requests().isAsked(reply.id())) {
           connection.rate().take(size, now);
         }
-        connection
-            .requests()
-            .reply(new Reply(request.id(), null, RequestDeadlineFormat.reply(remaining)), true);
-        writeReplies(connection);
-      } else if (!stopping && connection.requests().begin(request)) {
-        counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
-        port.requested(connection, request);
-      } else {
-        connection.rate().take(size, now); // it costs the peer nothing to ask again
-        refuse(connection, request);
+        if (!isNotice(connection, reply) && connection.requests().answered(reply)) {
+          connection.activity().served(now);
+        }
+        writeRequests(connection, now);
       }
-    } else if (message instanceof Reply reply) {
-      if (!connection.requests().isAsked(reply.id())) {
-        connection.rate().take(size, now);
+      case StreamOpen open -> {
+        boolean there = connection.streams().opened(open);
+        if (!there) {
+          connection.rate().take(size, now);
+        } else if (members.denial(connection, false, open.topic()) != null) {
+          connection.rate().take(size, now);
+          connection.streams().refuse(open.id(), Failure.NO_HANDLER);
+        } else if (stopping) {
+          connection.streams().refuse(open.id(), Failure.BUSY);
+        } else {
+          port.offered(connection, open);
+        }
+        sender.touch(connection); // it may have been refused
       }
-      if (!isNotice(connection, reply) && connection.requests().answered(reply)) {
-        connection.activity().served(now);
-      }
-      writeRequests(connection, now);
-    } else if (message instanceof StreamOpen open) {
-      boolean there = connection.streams().opened(open);
-      if (!there) {
-        connection.rate().take(size, now);
-      } else if (members.denial(connection, false, open.topic()) != null) {
-        connection.rate().take(size, now);
-        connection.streams().refuse(open.id(), Failure.NO_HANDLER);
-      } else if (stopping) {
-        connection.streams().refuse(open.id(), Failure.BUSY);
-      } else {
-        port.offered(connection, open);
-      }
-      sender.touch(connection); // it may have been refused
-    } else {
-      if (!connection.streams().isCovered(message)) {
-        connection.rate().take(size, now);
-      }
-      Long end = connection.streams().received(message);
-      if (end != null) {
-        port.say(end, message);
+      default -> {
+        if (!connection.streams().isCovered(message)) {
+          connection.rate().take(size, now);
+        }
+        Long end = connection.streams().received(message);
+        if (end != null) {
+          port.say(end, message);
+        }
       }
     }
   }

@@ -135,7 +135,7 @@ final class RemoteNode {
   /** Sends back all that a stream brings. */
   Future<Subscription> echoStreams(String topic) {
     return network.onStream(topic, stream -> {
-      var unused = stream.pipeTo(stream); // the caller sees a failure
+      var _ = stream.pipeTo(stream); // the caller sees a failure
     });
   }
 

@@ -132,7 +132,7 @@ class HandlersThatThrowTest {
         turn -> handler.registration.apply(alpha).<Object>mapEmpty().onComplete(registered));
     await(registered.future());
 
-    var unused = handler.occasion.apply(this);
+    var _ = handler.occasion.apply(this);
 
     assertThat(reported.poll(20, TimeUnit.SECONDS)).isNotNull();
   }

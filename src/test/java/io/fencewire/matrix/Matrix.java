@@ -48,7 +48,7 @@ public final class Matrix implements AutoCloseable {
       Trial.awaitReady(scene); // all at once would keep each other from the processor for seconds
     }
     crowd.startRest();
-    var unused = publisher.scheduleAtFixedRate(
+    var _ = publisher.scheduleAtFixedRate(
         this::publish, PUBLISH_MILLIS, PUBLISH_MILLIS, TimeUnit.MILLISECONDS);
     Trial.awaitWhole(scene);
   }

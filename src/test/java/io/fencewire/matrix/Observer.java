@@ -48,7 +48,7 @@ final class Observer implements AutoCloseable {
   void publish() {
     String item = "o" + published++;
     journal.published(item, NAME);
-    var unused = network.publish(Crowd.TOPIC, Buffer.buffer(item));
+    var _ = network.publish(Crowd.TOPIC, Buffer.buffer(item));
   }
 
   /** The connections that the servers of the node call LIVE; none if they did not answer. */

@@ -103,7 +103,7 @@ final class Outsider {
 
   /** Publishes; without a connection that leads nowhere. */
   void publish(byte[] item) {
-    var unused = network.publish(Crowd.TOPIC, Buffer.buffer(item));
+    var _ = network.publish(Crowd.TOPIC, Buffer.buffer(item));
   }
 
   private void heard(PeerEvent event) {

@@ -383,7 +383,7 @@ public final class RoutedNode {
       length[0] += bytes.length();
     });
     stream.endHandler(end -> {
-      var unused = stream.end(Buffer.buffer().appendLong(length[0]).appendLong(sum.getValue()));
+      var _ = stream.end(Buffer.buffer().appendLong(length[0]).appendLong(sum.getValue()));
     });
   }
 

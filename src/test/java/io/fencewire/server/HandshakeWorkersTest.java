@@ -51,7 +51,7 @@ class HandshakeWorkersTest {
     Promise<?> refused = Promise.promise();
     context.runOnContext(turn -> {
       for (int i = 0; i < HandshakeWorkers.STEPS_MAX; i++) {
-        var unused = workers.call(() -> release.await(20, TimeUnit.SECONDS));
+        var _ = workers.call(() -> release.await(20, TimeUnit.SECONDS));
       }
       try {
         workers.execute(begun::incrementAndGet);
@@ -82,7 +82,7 @@ class HandshakeWorkersTest {
     CountDownLatch reached = new CountDownLatch(HandshakeWorkers.THREADS);
     CountDownLatch together = new CountDownLatch(HandshakeWorkers.THREADS);
     for (int i = 0; i < HandshakeWorkers.THREADS; i++) {
-      var unused = workers.call(() -> {
+      var _ = workers.call(() -> {
         together.countDown();
         together.await();
         reached.countDown();

@@ -332,7 +332,7 @@ final class CustomerNetwork {
       state = store.state();
       Runnable changed = () -> versions.put(world.now(), state.current().version());
       changed.run();
-      var unused = state.onChange(changed);
+      var _ = state.onChange(changed);
       return store;
     }
 

@@ -32,7 +32,7 @@ class DoorLockTest {
 
   private void command(int seconds) {
     Buffer body = fleet.network.ledger.newBody(hub.node.identity().peerId(), LockerFleet.CODES);
-    var unused = fleet.call(
+    var _ = fleet.call(
         hub,
         peers -> peers
             .topic(LockerFleet.CODES)
@@ -51,7 +51,7 @@ class DoorLockTest {
     for (int bytes = 0; bytes < 2 * hub.memoryBytes; ) {
       Buffer body = fleet.network.ledger.newBody(hub.node.identity().peerId(), LockerFleet.CODES);
       bytes += body.length() + 400;
-      var unused = fleet.call(hub, peers -> peers.publish(LockerFleet.CODES, body));
+      var _ = fleet.call(hub, peers -> peers.publish(LockerFleet.CODES, body));
     }
   }
 
@@ -59,7 +59,7 @@ class DoorLockTest {
     ReaderOptions options = new ReaderOptions()
         .setMaxAttempts(1)
         .setExpiredHandler(message -> seen.add("expired " + message.number()));
-    var unused = fleet.call(
+    var _ = fleet.call(
         lock,
         peers -> peers.topic(LockerFleet.CODES).withHeaders().read("lock", options, message -> {
           if (isJammed) {
@@ -113,7 +113,7 @@ class DoorLockTest {
     restart(lock);
     lock.skewClock(seconds * 1_000L);
     isJammed = false;
-    var unused =
+    var _ =
         fleet.call(read(lock), peers -> peers.reader(LockerFleet.CODES, "lock").retryAll());
     assertThat(seen).containsExactly("expired 1", "opened 2");
   }
@@ -193,8 +193,7 @@ class DoorLockTest {
     beforeSleep();
     sleep(lock);
     isJammed = false;
-    var unused =
-        fleet.call(lock, peers -> peers.reader(LockerFleet.CODES, "lock").retryAll());
+    var _ = fleet.call(lock, peers -> peers.reader(LockerFleet.CODES, "lock").retryAll());
 
     assertThat(seen).containsExactly("expired 1", "opened 2");
   }
@@ -226,7 +225,7 @@ class DoorLockTest {
   void aSubscriberThatHasSleptTooHearsOfWhatExpiredAtTheSender() {
     fleet.network.net.cut(hub.address, hub.address + 1, true);
     ReplicaHost lock = fleet.start(true, fleet.folder, hub);
-    var unused = fleet.call(
+    var _ = fleet.call(
         lock,
         peers -> peers
             .subscribe(LockerFleet.CODES)

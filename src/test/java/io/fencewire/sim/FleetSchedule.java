@@ -130,7 +130,7 @@ public final class FleetSchedule implements Schedule {
     for (int left = 2 * MessageLedger.KEYS; left > 0; left--) {
       office.publish(TOPIC);
     }
-    var unused = office.peers().handle("stock", request -> Future.succeededFuture(request.body()));
+    var _ = office.peers().handle("stock", request -> Future.succeededFuture(request.body()));
   }
 
   private static Future<Buffer> request(ReplicaHost edge, ReplicaHost office, boolean isDirect) {

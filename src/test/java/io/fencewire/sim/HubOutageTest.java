@@ -61,7 +61,7 @@ class HubOutageTest {
     ReplicaHost device = fleet.start(true, fleet.folder, hub);
     Future<Integer> size = fleet.openTable(device);
     List<String> replay = new ArrayList<>();
-    var unused = fleet.call(
+    var _ = fleet.call(
         device,
         peers -> peers
             .replay(LockerFleet.CODES)
@@ -116,7 +116,7 @@ class HubOutageTest {
   void aDeviceWithValuesGoesOn() {
     ReplicaHost hub = hubWithCodes();
     ReplicaHost locker = fleet.start(true, fleet.folder, hub);
-    var unused = fleet.openTable(locker);
+    var _ = fleet.openTable(locker);
     fleet.run(10);
     hub.freeze(60 * SECOND);
     locker.crash(false);
@@ -134,7 +134,7 @@ class HubOutageTest {
     ReplicaHost first = fleet.start(false, expiring);
     ReplicaHost second = fleet.start(false, expiring, first);
     ReplicaHost backend = fleet.start(true, expiring, first);
-    var unused = fleet.openTable(backend);
+    var _ = fleet.openTable(backend);
     ReplicaHost author = fleet.start(true, JournalOptions.NONE, first);
     for (int run = 0; run < runs; run++) {
       author.start();
@@ -157,7 +157,7 @@ class HubOutageTest {
   void aTableIsFoundAtAnEdgeNodeWithoutAFolder() {
     ReplicaHost hub = fleet.start(false, FleetSchedule.expiring(fleet.folder));
     ReplicaHost backend = fleet.start(true, JournalOptions.NONE, hub);
-    var unused = fleet.openTable(backend);
+    var _ = fleet.openTable(backend);
     fleet.run(10);
     fleet.publish(backend, 40);
     fleet.run(95);
@@ -172,7 +172,7 @@ class HubOutageTest {
     ReplicaHost hub = fleet.start(false, FleetSchedule.expiring(fleet.folder));
     ReplicaHost backend = fleet.start(true, FleetSchedule.expiring(fleet.folder), hub);
     ReplicaHost locker = fleet.start(true, fleet.folder, hub);
-    var unused = fleet.openTable(backend);
+    var _ = fleet.openTable(backend);
     Latest<Buffer> table = fleet.call(locker, LockerFleet::table);
     fleet.publish(backend, 3);
     fleet.network.net.cut(hub.address, locker.address, true);
@@ -198,7 +198,7 @@ class HubOutageTest {
       fleet.network.net.cut(0, 1, sent > 3);
       Buffer code =
           fleet.network.ledger.newBody(locker.node.identity().peerId(), LockerFleet.CODES);
-      var unused = fleet.call(
+      var _ = fleet.call(
           locker,
           peers -> peers.publish(LockerFleet.CODES, code, new PublishOptions().setCopies(1)));
       fleet.run(9);

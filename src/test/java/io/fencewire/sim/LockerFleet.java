@@ -54,7 +54,7 @@ final class LockerFleet {
 
   void publish(ReplicaHost host, int count) {
     for (int i = 0; i < count; i++) {
-      var unused = call(
+      var _ = call(
           host,
           peers ->
               peers.publish(CODES, network.ledger.newBody(host.node.identity().peerId(), CODES)));

@@ -110,7 +110,7 @@ final class MemberHost implements SimMembership {
     }
     last = lowest; // a crash may lose a policy that has just come
     changed();
-    var unused = state.onChange(this::changed);
+    var _ = state.onChange(this::changed);
     return store;
   }
 

@@ -350,7 +350,7 @@ final class PresetCluster {
             stream.exceptionHandler(
                 problem -> atReader = atReader.isEmpty() ? problem.toString() : atReader);
             stream.endHandler(end -> atReader = "complete");
-            var unused = stream.end(); // a failure also reaches the exception handler
+            var _ = stream.end(); // a failure also reaches the exception handler
           })
           .onFailure(problem -> world.fail("crash", this + " has no handler: " + problem));
     }

@@ -112,7 +112,7 @@ final class PresetLoad {
   private void work(PresetHost host, PresetApplication application, boolean isBusy) {
     if (host.kind == PresetHost.Kind.OFFICE) {
       List<PresetHost> devices = fleet.all(PresetHost.Kind.DEVICE);
-      var unused = application.requestDoor(
+      var _ = application.requestDoor(
           devices.get(choices.pick(devices.size())),
           Duration.ofMillis(choices.among(300, 2_000, 5_000)));
       publish(

@@ -136,7 +136,7 @@ class RelayLimitTest {
       ReplicaHost host = FleetSchedule.add(network, i > 0, JournalOptions.NONE);
       host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
       host.onStart = app -> {
-        var unused = Future.all(
+        var _ = Future.all(
             app.peers().handle(INTERNAL, request -> Future.succeededFuture(request.body())),
             app.peers()
                 .handle(SLOW_INTERNAL, request -> app.vertx().timer(10_000).map(request.body())),

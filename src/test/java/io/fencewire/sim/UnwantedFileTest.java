@@ -44,8 +44,7 @@ class UnwantedFileTest {
     }
     net.start(host -> host.configuration.set("storage.maxBytes", "8MiB"));
     device.onApplication(application -> {
-      var unused =
-          application.peers.files(FIRMWARE).references().latest(file -> Key.of(file.name()));
+      var _ = application.peers.files(FIRMWARE).references().latest(file -> Key.of(file.name()));
     });
     net.run(2);
     assertThat(publish(1, new FilePublishOptions()).cause()).isNull();

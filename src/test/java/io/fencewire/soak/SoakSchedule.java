@@ -87,7 +87,7 @@ final class SoakSchedule {
       long interval,
       List<String> nodes,
       NodeAction action) {
-    var unused = timers.scheduleAtFixedRate(
+    var _ = timers.scheduleAtFixedRate(
         () -> {
           try {
             for (String node : nodes) {

@@ -86,7 +86,7 @@ class MemberStormTest {
       for (Node node : nodes) {
         AtomicBoolean isTold = new AtomicBoolean();
         PolicyState state = net.policy(node);
-        var unused = state.onChange(() -> {
+        var _ = state.onChange(() -> {
           if (!isTold.getAndSet(true)) {
             suspendedAt.add(System.nanoTime());
           }

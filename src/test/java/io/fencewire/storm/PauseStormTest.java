@@ -81,7 +81,7 @@ class PauseStormTest {
         peers.add(PausePeer.connect(new ListenAddress("127.0.0.1", port), i));
       }
       jvm.await("connected " + PEERS);
-      var unused = clock.scheduleAtFixedRate(
+      var _ = clock.scheduleAtFixedRate(
           () -> peers.forEach(PausePeer::ping), 0, PEER_PING_MILLIS, TimeUnit.MILLISECONDS);
       for (int each : seconds) {
         long start = System.nanoTime();

@@ -106,7 +106,7 @@ final class NatsCluster implements GroupCluster {
       return true;
     });
     publisher = connect().jetStream();
-    var unused = connect()
+    var _ = connect()
         .getConsumerContext(STREAM, CONSUMER)
         .consume(ConsumeOptions.builder().expiresIn(1_000).build(), order -> {
           handler.accept(ByteBuffer.wrap(order.getData()).getLong());

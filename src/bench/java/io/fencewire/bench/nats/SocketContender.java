@@ -95,7 +95,6 @@ final class SocketContender implements ContenderPort {
   public void publish(String topic, byte[] body) {
     byte[] head = Arrays.copyOf(topic.getBytes(StandardCharsets.UTF_8), HEAD);
     // A failed write shows as a missing message. A listener on each would slow the baseline.
-    var unused =
-        socket.write(Buffer.buffer(HEAD + body.length).appendBytes(head).appendBytes(body));
+    var _ = socket.write(Buffer.buffer(HEAD + body.length).appendBytes(head).appendBytes(body));
   }
 }

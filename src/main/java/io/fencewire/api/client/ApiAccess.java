@@ -28,7 +28,7 @@ public abstract class ApiAccess {
   public static ApiAccess get() {
     if (instance == null) {
       // Not in a static initializer: two threads could each wait for the other's class.
-      var unused = Envelope.of("");
+      var _ = Envelope.of("");
     }
     return Objects.requireNonNull(instance);
   }

@@ -143,7 +143,7 @@ public final class RemoteTransfer {
     if (!isClosed) {
       isClosed = true;
       watch.disarm();
-      var unused = stores.bus().call(() -> ask(new FileMessage.CancelTransfer(), ABSENCES_MAX));
+      var _ = stores.bus().call(() -> ask(new FileMessage.CancelTransfer(), ABSENCES_MAX));
     }
   }
 }

@@ -120,21 +120,24 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
 
   /** Answers a seek or a drain of this node. */
   private void answerNode(Message<ReaderMessage> request) {
-    if (request.body() instanceof ReaderMessage.AwaitHubs) {
-      replicator
-          .confirm()
-          .onComplete(
-              confirmed -> NodeBus.answer(request, new ReaderMessage.Done(1)),
-              problem -> NodeBus.answer(
-                  request, new ReaderMessage.Refusal(false, String.valueOf(problem.getMessage()))));
-    } else if (request.body() instanceof ReaderMessage.AskHubConfirmations) {
-      NodeBus.answer(request, new ReaderMessage.HubConfirmations(replicator.missingForDrain()));
-    } else if (request.body() instanceof ReaderMessage.ResetHubConfirmations) {
-      replicator.resetDrain();
-      NodeBus.answer(request, new ReaderMessage.Done(1));
-    } else {
-      NodeBus.fail(
-          request, 0, "a group does not answer " + request.body().getClass().getSimpleName());
+    switch (request.body()) {
+      case ReaderMessage.AwaitHubs _ ->
+        replicator
+            .confirm()
+            .onComplete(
+                confirmed -> NodeBus.answer(request, new ReaderMessage.Done(1)),
+                problem -> NodeBus.answer(
+                    request,
+                    new ReaderMessage.Refusal(false, String.valueOf(problem.getMessage()))));
+      case ReaderMessage.AskHubConfirmations _ ->
+        NodeBus.answer(request, new ReaderMessage.HubConfirmations(replicator.missingForDrain()));
+      case ReaderMessage.ResetHubConfirmations _ -> {
+        replicator.resetDrain();
+        NodeBus.answer(request, new ReaderMessage.Done(1));
+      }
+      default ->
+        NodeBus.fail(
+            request, 0, "a group does not answer " + request.body().getClass().getSimpleName());
     }
   }
 

@@ -150,7 +150,7 @@ final class AdminConnectionLimiter {
    * output, which would also block a shutdown.
    */
   static void cut(HttpConnection connection) {
-    var unused = channel(connection).close(); // the close handler reports the result
+    var _ = channel(connection).close(); // the close handler reports the result
   }
 
   static ChannelHandlerContext channel(HttpConnection connection) {

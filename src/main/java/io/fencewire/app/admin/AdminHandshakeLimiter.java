@@ -53,7 +53,7 @@ final class AdminHandshakeLimiter extends JdkSSLEngineOptions {
               Comparator.comparingLong(one -> counts.getOrDefault(one.getValue(), 0L)))
           .getKey();
       pending.remove(oldest);
-      var unused = oldest.close(); // that fails its handshake
+      var _ = oldest.close(); // that fails its handshake
     }
     pending.put(channel, address);
   }
@@ -87,7 +87,7 @@ final class AdminHandshakeLimiter extends JdkSSLEngineOptions {
           super.handlerAdded(channel);
           if (channel.channel().remoteAddress() instanceof InetSocketAddress remote) {
             begun(channel, remote.getAddress());
-            var unused = handshakeFuture().addListener(end -> pending.remove(channel));
+            var _ = handshakeFuture().addListener(end -> pending.remove(channel));
           }
         }
       };

@@ -220,7 +220,7 @@ final class BridgeSocket {
   void cut() {
     ChannelHandlerContext first = channel.flush().pipeline().firstContext();
     if (first != null) {
-      var unused = first.close(); // the channel's close future reports it
+      var _ = first.close(); // the channel's close future reports it
     }
   }
 

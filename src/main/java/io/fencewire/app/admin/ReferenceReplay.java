@@ -56,7 +56,7 @@ final class ReferenceReplay {
         .handler(message -> taker.accept(message.body(), message.time()));
     return end.future().andThen(ended -> {
       routing.vertx().cancelTimer(timer);
-      var unused = stream.cancel(); // the response does not wait for a node that hangs
+      var _ = stream.cancel(); // the response does not wait for a node that hangs
     });
   }
 }

@@ -42,7 +42,7 @@ final class ScopedTokenGuard {
     ChannelFuture closing =
         AdminConnectionLimiter.channel(connection).channel().closeFuture().addListener(listener);
     routing.addEndHandler(ended -> {
-      var unused = closing.removeListener(listener);
+      var _ = closing.removeListener(listener);
       release.run();
     });
   }

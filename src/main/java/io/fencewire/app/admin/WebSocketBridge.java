@@ -105,7 +105,7 @@ final class WebSocketBridge {
     sessions.add(session);
     session.start();
     var context = vertx.getOrCreateContext();
-    var unused = channel
+    var _ = channel
         .closeFuture()
         .addListener(closed -> context.runOnContext(turn -> {
           slots--;

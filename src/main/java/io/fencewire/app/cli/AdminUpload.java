@@ -81,14 +81,14 @@ final class AdminUpload implements AutoCloseable {
       }
       progress.accept(sent);
     }
-    var unused = onContext(request::end); // the response tells the outcome
+    var _ = onContext(request::end); // the response tells the outcome
   }
 
   /** Vert.x handles a write to a closed connection on the caller's thread, which must be the connection's event loop. */
   private Future<Void> onContext(Supplier<Future<Void>> write) {
     Promise<Void> written = Promise.promise();
     context.runOnContext(
-        unused -> Future.succeededFuture().compose(ready -> write.get()).onComplete(written));
+        _ -> Future.succeededFuture().compose(ready -> write.get()).onComplete(written));
     return written.future();
   }
 
@@ -177,6 +177,6 @@ final class AdminUpload implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = vertx.close(); // the command's outcome does not depend on it
+    var _ = vertx.close(); // the command's outcome does not depend on it
   }
 }

@@ -66,8 +66,8 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
     context.channel().eventLoop().register(child).addListener(registered -> {
       if (registered.isSuccess()) {
         // If the write fails, the dialler sees a closed socket, and uses its own backoff.
-        var unusedWrite = child.writeAndFlush(TransportDetector.busy(slots.nextWaitMillis()));
-        var unusedClose = child.close();
+        var _ = child.writeAndFlush(TransportDetector.busy(slots.nextWaitMillis()));
+        var _ = child.close();
       }
     });
   }

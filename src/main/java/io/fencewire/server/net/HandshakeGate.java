@@ -77,7 +77,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   /** The socket is about to close. If its handshake has not begun, the dialler is told how long to wait. */
   public void refuseIfWaiting() {
     if (isWaiting() && waitingAt != null && slot != null) {
-      var unused = waitingAt.writeAndFlush(TransportDetector.busy(slot.nextWaitMillis()));
+      var _ = waitingAt.writeAndFlush(TransportDetector.busy(slot.nextWaitMillis()));
       waitingAt = null;
     }
   }

@@ -81,7 +81,7 @@ public final class PunchDialer {
 
   /** Closing the client would close the socket, so it lives as long. */
   private void opened(NetSocket socket) {
-    var unused =
+    var _ =
         NettyChannels.context(socket).channel().closeFuture().addListener(closed -> client.close());
     result.complete(socket);
   }

@@ -309,7 +309,7 @@ public final class TlsLayer {
     ChannelHandlerContext top = NettyChannels.context(socket);
     SslHandler tls = top.pipeline().get(Handler.class);
     boolean halfOpen = tls != null && !tls.handshakeFuture().isDone();
-    var unused = (halfOpen ? top.pipeline().context(tls) : top).close();
+    var _ = (halfOpen ? top.pipeline().context(tls) : top).close();
   }
 
   /**

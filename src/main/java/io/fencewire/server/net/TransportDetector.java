@@ -45,7 +45,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
 
   /** Closes a socket that has no TLS layer yet, and tells its dialler how long to wait. */
   public static void refuseAsBusy(NetSocket socket, int waitMillis) {
-    var unused = NettyChannels.context(socket).writeAndFlush(busy(waitMillis));
+    var _ = NettyChannels.context(socket).writeAndFlush(busy(waitMillis));
     TlsLayer.cut(socket);
   }
 
@@ -78,7 +78,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     if (refuses) {
       bytes.release();
       context.writeAndFlush(Unpooled.wrappedBuffer(REFUSAL)).addListener(done -> {
-        var unused = context.close(); // below TLS, which would send its own alert
+        var _ = context.close(); // below TLS, which would send its own alert
       });
     } else if (bytes.equals(Unpooled.wrappedBuffer(REFUSAL))) {
       bytes.release();

@@ -99,7 +99,7 @@ final class WebSocketCodec extends ChannelDuplexHandler {
           new IOException("the WebSocket has more than " + EMPTY_FRAMES_MAX
               + " frames without data in a second"));
     } else if (frame instanceof PingWebSocketFrame && context.channel().isWritable()) {
-      var unused = context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+      var _ = context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
     }
   }
 
@@ -112,15 +112,14 @@ final class WebSocketCodec extends ChannelDuplexHandler {
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (!(message instanceof ByteBuf bytes) || !bytes.isReadable()) {
-      var unused = context.write(message, promise);
+      var _ = context.write(message, promise);
       return;
     }
     while (bytes.readableBytes() > SENT_FRAME_BYTES) {
       // If it fails, so does the last frame.
-      var unused =
-          context.write(new BinaryWebSocketFrame(bytes.readRetainedSlice(SENT_FRAME_BYTES)));
+      var _ = context.write(new BinaryWebSocketFrame(bytes.readRetainedSlice(SENT_FRAME_BYTES)));
     }
-    var unused = context.write(new BinaryWebSocketFrame(bytes), promise);
+    var _ = context.write(new BinaryWebSocketFrame(bytes), promise);
   }
 
   /** The close frame is a courtesy to the ingress. Nothing waits for it. */
@@ -128,9 +127,8 @@ final class WebSocketCodec extends ChannelDuplexHandler {
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     if (!isClosing && context.channel().isActive()) {
       isClosing = true;
-      var unused =
-          context.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+      var _ = context.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
     }
-    var unused = context.close(promise);
+    var _ = context.close(promise);
   }
 }

@@ -144,7 +144,7 @@ final class BlobService implements FileService {
     @Override
     public void close() {
       node.bus().run(node.context(), () -> {
-        var unused = BlobService.this.close(
+        var _ = BlobService.this.close(
             upload,
             new FileTransferException(
                 FileTransferException.Reason.CANCELLED, "the publish was cancelled"));
@@ -302,7 +302,7 @@ final class BlobService implements FileService {
       purged.forEach(BlobEntry::drop);
       return endTransfers(topic::equals, cause).compose(ended -> {
         // A fetch that has begun since then would use a deleted entry. Its caller gets the cause.
-        var unused = fetcher.endAll(isOnTopic, cause);
+        var _ = fetcher.endAll(isOnTopic, cause);
         return Future.all(purged.stream().map(store::remove).toList()).mapEmpty();
       });
     });

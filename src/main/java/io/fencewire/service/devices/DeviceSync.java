@@ -193,7 +193,7 @@ final class DeviceSync {
         registry.alive(standing.epoch(), now);
       }
       if (!puller.isRunning && puller.state.isDue(now)) {
-        var unused = puller.pulls.ask(); // it never fails
+        var _ = puller.pulls.ask(); // it never fails
       }
     }
   }

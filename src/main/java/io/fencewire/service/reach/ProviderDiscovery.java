@@ -281,7 +281,7 @@ final class ProviderDiscovery {
     }
 
     private void dispatch(Consumer<ProviderSearch> event) {
-      context.runOnContext(unused -> {
+      context.runOnContext(_ -> {
         if (search != null && !end.future().isComplete()) {
           event.accept(search);
           arm(search);

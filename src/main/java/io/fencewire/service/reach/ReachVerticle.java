@@ -439,7 +439,7 @@ public final class ReachVerticle extends VerticleBase {
         Buffer answer = directPaths.invited(request.from());
         if (ReachRequestCodec.isYes(answer)) {
           // The peer would ask for that only after its own dial has timed out. It never fails.
-          var unused = dialBack(request.from());
+          var _ = dialBack(request.from());
         }
         yield Future.succeededFuture(answer);
       }

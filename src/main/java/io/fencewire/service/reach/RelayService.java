@@ -134,7 +134,7 @@ final class RelayService {
         refuse(circuit);
       } else {
         idle.successor = circuit;
-        var unused = idle.release();
+        var _ = idle.release();
       }
     } else {
       begun++;
@@ -317,7 +317,7 @@ final class RelayService {
 
     private void notOpened(Throwable problem) {
       if (isFull(problem)) { // the target has too many streams
-        var unused = RelayService.this.release(target(), target());
+        var _ = RelayService.this.release(target(), target());
       }
       abort(problem);
     }
@@ -389,7 +389,7 @@ final class RelayService {
 
     /** Forwards the end of one direction. The other direction then has a limited time to end. */
     private void end(PeerStream target) {
-      var unused = target.end(); // a failure also reaches its exception handler
+      var _ = target.end(); // a failure also reaches its exception handler
       if (isEnding) {
         remove();
       } else {

@@ -225,7 +225,7 @@ final class RouteFinder {
     }
 
     private void later(Runnable event) {
-      context.runOnContext(unused -> event.run());
+      context.runOnContext(_ -> event.run());
     }
 
     private void arm(RouteLookup current) {
@@ -477,7 +477,7 @@ final class RouteFinder {
     return network
         .openStream(relay, isInternal ? ReachVerticle.INTERNAL_PASS : ReachVerticle.PASS)
         .map(stream -> {
-          var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
+          var _ = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
           return stream;
         });
   }

@@ -182,27 +182,26 @@ final class ReaderCommands {
       }
       return new LetterList(next == null ? List.of() : List.of(next.shifted(-elapsedMillis())));
     }
-    ReaderMessage reply;
-    if (command instanceof AddLetter letter) {
-      reply = new Done(store.add(letter) ? 1 : 0);
-    } else if (command instanceof AddLate late) {
-      boolean isSetAside = !late.isRetrying()
-          && store.query(
-              state -> state.isMissing(late.batch().log(), late.batch().number()));
-      int end = store.add(late);
-      if (isSetAside && end == late.batch().count()) {
-        readers.logSkip(
-            store, "late messages of " + late.batch().log() + ", and keeps them as dead letters");
+    ReaderMessage reply = switch (command) {
+      case AddLetter letter -> new Done(store.add(letter) ? 1 : 0);
+      case AddLate late -> {
+        boolean isSetAside = !late.isRetrying()
+            && store.query(
+                state -> state.isMissing(late.batch().log(), late.batch().number()));
+        int end = store.add(late);
+        if (isSetAside && end == late.batch().count()) {
+          readers.logSkip(
+              store, "late messages of " + late.batch().log() + ", and keeps them as dead letters");
+        }
+        yield new Done(end);
       }
-      reply = new Done(end);
-    } else if (command instanceof EndRetry end) {
-      reply = store.withLetters(letters -> {
-        letters.endRetry(end.id(), end.key(), end.failure(), elapsedMillis() + end.delayMillis());
-        return new Done(1);
-      });
-    } else {
-      reply = commit(store, (Commit) command);
-    }
+      case EndRetry end ->
+        store.withLetters(letters -> {
+          letters.endRetry(end.id(), end.key(), end.failure(), elapsedMillis() + end.delayMillis());
+          return new Done(1);
+        });
+      default -> commit(store, (Commit) command);
+    };
     if (store.holdsOffsets() || command instanceof EndRetry) {
       readers.save(store);
     }

@@ -167,7 +167,7 @@ final class JobDispatcher implements JobQueue.Port {
 
   @Override
   public void search(JobQueue.Reach reach, int odds) {
-    context.runOnContext(unused -> bus.askNear(
+    context.runOnContext(_ -> bus.askNear(
             bus.addresses().reach(),
             new FindProviders(
                 service,

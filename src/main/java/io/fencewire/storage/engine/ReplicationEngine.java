@@ -575,41 +575,41 @@ public final class ReplicationEngine {
         && (request instanceof CatalogRequest || request instanceof ChangeNotice)) {
       copies.client().sawStore(from.peer());
     }
-    if (request instanceof PullRequest pull) {
-      server.serve(from, pull, reply);
-    } else if (request instanceof AckRequest ack) {
-      if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
-        notifier.watchOwnLogs(from);
+    switch (request) {
+      case PullRequest pull -> server.serve(from, pull, reply);
+      case AckRequest ack -> {
+        if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
+          notifier.watchOwnLogs(from);
+        }
+        acks.serve(from, ack, reply);
       }
-      acks.serve(from, ack, reply);
-    } else if (request instanceof HolderRequest ask) {
-      reply.accept(holderServer.serve(from.peer(), scope, ask));
-    } else if (request instanceof GroupsRequest) {
-      reply.accept(
-          context.gossip().otherHubs().contains(from.peer())
-              ? backlogs.groups()
-              : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub"));
-    } else if (request instanceof SyncMessage.HubStateRequest ask) {
-      reply.accept(hubs.serve(from.peer(), ask));
-    } else if (request instanceof OffsetRequest offsets) {
-      backlogs.serve(offsets, reply);
-    } else if (request instanceof CatalogRequest list) {
-      if (list.topics() != null) {
-        topology.listedByEdge(from.peer(), replicas.isConnected(from));
+      case HolderRequest ask -> reply.accept(holderServer.serve(from.peer(), scope, ask));
+      case GroupsRequest _ ->
+        reply.accept(
+            context.gossip().otherHubs().contains(from.peer())
+                ? backlogs.groups()
+                : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub"));
+      case SyncMessage.HubStateRequest ask -> reply.accept(hubs.serve(from.peer(), ask));
+      case OffsetRequest offsets -> backlogs.serve(offsets, reply);
+      case CatalogRequest list -> {
+        if (list.topics() != null) {
+          topology.listedByEdge(from.peer(), replicas.isConnected(from));
+        }
+        needsReplicas |= from.isOwnJvm();
+        updateActive();
+        CatalogPage page = catalog.page(list, from.peer(), from.isOwnJvm());
+        if (page.next() == 0) {
+          notifier.watch(from, list.topics());
+        }
+        reply.accept(
+            page.withSiblings(replicas.siblingStores()).withMirrored(topology.isStoredUpstream()));
       }
-      needsReplicas |= from.isOwnJvm();
-      updateActive();
-      CatalogPage page = catalog.page(list, from.peer(), from.isOwnJvm());
-      if (page.next() == 0) {
-        notifier.watch(from, list.topics());
+      default -> {
+        ReplicaState replica = replicas.noticed(from);
+        catalogs.noticed(replica);
+        holders.noticed(replica);
+        reply.accept(new NoticeReceipt());
       }
-      reply.accept(
-          page.withSiblings(replicas.siblingStores()).withMirrored(topology.isStoredUpstream()));
-    } else {
-      ReplicaState replica = replicas.noticed(from);
-      catalogs.noticed(replica);
-      holders.noticed(replica);
-      reply.accept(new NoticeReceipt());
     }
   }
 

@@ -69,37 +69,38 @@ public final class StateFile {
   private void apply(ByteReader in) throws WireException {
     records++;
     int kind = in.u8("kind");
-    if (kind == ID) {
-      id = in.u64("store");
-    } else if (kind == END_FILE) {
-      hasEndFile = in.flag("has ends");
-    } else if (kind == FLOORS) {
-      PackedLogMap.decode(in.bytes(in.remaining(), "floors"))
-          .forEach(one -> putFloor(
-              one.log(),
-              new LogFloor(Math.min(one.first(), LogLocations.NUMBER_MAX), one.second())));
-    } else if (kind == FLOOR || kind == REFUSED || kind == VERDICTS || kind == LOST_END) {
-      LogId log = in.log();
-      long number = in.u64("batch");
-      if (number < 1 || number > LogLocations.NUMBER_MAX) {
-        throw new WireException("no batch has the number " + number);
+    switch (kind) {
+      case ID -> id = in.u64("store");
+      case END_FILE -> hasEndFile = in.flag("has ends");
+      case FLOORS ->
+        PackedLogMap.decode(in.bytes(in.remaining(), "floors"))
+            .forEach(one -> putFloor(
+                one.log(),
+                new LogFloor(Math.min(one.first(), LogLocations.NUMBER_MAX), one.second())));
+      case FLOOR, REFUSED, VERDICTS, LOST_END -> {
+        LogId log = in.log();
+        long number = in.u64("batch");
+        if (number < 1 || number > LogLocations.NUMBER_MAX) {
+          throw new WireException("no batch has the number " + number);
+        }
+        if (kind == FLOOR) {
+          putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
+        } else if (kind == LOST_END) {
+          lost.put(
+              log,
+              new LostEnd(
+                  log, TopicMessage.decode(in), in.u64("time"), number, in.u64("next message")));
+        } else {
+          put(new RefusedBatch(
+              log,
+              TopicMessage.decode(in),
+              number,
+              in.u64("first message"),
+              in.u64("next message"),
+              kind == VERDICTS ? VerdictMask.decode(in) : VerdictMask.NONE));
+        }
       }
-      if (kind == FLOOR) {
-        putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
-      } else if (kind == LOST_END) {
-        lost.put(
-            log,
-            new LostEnd(
-                log, TopicMessage.decode(in), in.u64("time"), number, in.u64("next message")));
-      } else {
-        put(new RefusedBatch(
-            log,
-            TopicMessage.decode(in),
-            number,
-            in.u64("first message"),
-            in.u64("next message"),
-            kind == VERDICTS ? VerdictMask.decode(in) : VerdictMask.NONE));
-      }
+      default -> {} // a kind of a later release
     }
   }
 

@@ -31,15 +31,13 @@ final class PullPipeline {
   private static final int SERIAL_PULLS = 16;
 
   private final ArrayDeque<PullTransfer> transfers = new ArrayDeque<>();
-  private final ReplicaState replica;
   private final int replyBytesMax;
   private int window = 2 * WINDOW_MIN;
   private int rangesMax = 64;
   private int serialPulls;
 
   /** A reply is no larger than the message cache. So pulls scale down with simulated nodes. */
-  PullPipeline(ReplicaState replica, long cacheBytes) {
-    this.replica = replica;
+  PullPipeline(long cacheBytes) {
     this.replyBytesMax = (int) Math.min(cacheBytes, SyncMessage.PULL_BYTES);
   }
 

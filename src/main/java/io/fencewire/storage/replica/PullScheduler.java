@@ -107,8 +107,8 @@ public final class PullScheduler {
       this.createdTick = createdTick;
       replica = lane.replica;
       isSlow = lane.isSlow;
-      pipeline = new PullPipeline(
-          replica, isSlow ? Math.min(cacheBytes, SyncMessage.PULL_BYTES / 2) : cacheBytes);
+      pipeline =
+          new PullPipeline(isSlow ? Math.min(cacheBytes, SyncMessage.PULL_BYTES / 2) : cacheBytes);
     }
 
     private boolean hasQueuedLogs() {

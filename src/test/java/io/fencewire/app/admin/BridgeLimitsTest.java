@@ -176,7 +176,7 @@ class BridgeLimitsTest {
     Promise<Void> closed = Promise.promise();
     ClientWebSocket whole = node.clients.webSocket().closeHandler(closed::complete);
     await(whole.connect(node.port, "127.0.0.1", "/bus/text"));
-    var unused = whole.writeFinalTextFrame("x".repeat(BridgeSocket.MESSAGE_BYTES_MAX + 1));
+    var _ = whole.writeFinalTextFrame("x".repeat(BridgeSocket.MESSAGE_BYTES_MAX + 1));
     await(closed.future());
 
     assertThat(fragmented.closeReason()).startsWith("1009 ");

@@ -47,7 +47,7 @@ public final class FencewireSourceConnector extends SourceConnector {
 
   @Override
   public void start(Map<String, String> given) {
-    var unused = new SourceSettings(given);
+    var _ = new SourceSettings(given);
     properties = new HashMap<>(given);
   }
 

@@ -145,7 +145,7 @@ final class SourceSettings {
     check(problems, INVITATION, settings::nodeOptions);
     check(problems, TOPIC, () -> {
       if (settings.isPattern()) {
-        var unused = TopicPattern.of(settings.topic());
+        var _ = TopicPattern.of(settings.topic());
       }
     });
     return problems;
