@@ -231,6 +231,9 @@ final class DeviceFormatter {
       return "Another enrolled device has this name too, and both have its rights. Remove one by its identity, because the name stands for both."
           + " To remove this one, run 'fencewire member remove " + one.device() + "'.";
     }
+    if (one.isOutdated() && one.hasRoute()) {
+      return "A hub refuses it, because it runs 0.5.0 or an earlier release, so its messages may not get their copies. Upgrade it to 0.6.0 or later.";
+    }
     DeviceObservation last = one.route();
     return switch (one.member().state() == MemberState.SUSPENDED ? Cause.SUSPENDED : one.cause()) {
       case SUSPENDED -> "The owner has suspended it, so no node admits it.";

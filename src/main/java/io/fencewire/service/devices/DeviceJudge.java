@@ -140,6 +140,7 @@ final class DeviceJudge {
             NEVER,
             null,
             null,
+            false,
             false));
       }
     }
@@ -295,6 +296,9 @@ final class DeviceJudge {
         && cause != Cause.CLAIMED
         && cause != Cause.JUST_LEFT
         && (cause != Cause.OUTDATED || until(route) < now - REDIAL_MILLIS);
+    long refusedSince = Math.max(until(report), now - REDIAL_MILLIS);
+    boolean isOutdated =
+        row.stream().anyMatch(one -> one.isOutdated() && until(one) > refusedSince);
     return new DeviceVerdict(
         device,
         issuer,
@@ -306,6 +310,7 @@ final class DeviceJudge {
         seenAt,
         message,
         report,
+        isOutdated,
         false);
   }
 

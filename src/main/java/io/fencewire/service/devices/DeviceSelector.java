@@ -161,11 +161,7 @@ final class DeviceSelector {
     return (states.isEmpty() || states.contains(one.state()))
         && (members == null || members.matches(name))
         && (role.isEmpty() || role.equals(one.member().role()))
-        && (!isProblemsOnly
-            || one.state() == DeviceState.SILENT
-            || one.hasNameConflict()
-            || one.isOutboxFilling()
-            || one.isDegraded())
+        && (!isProblemsOnly || one.isUrgent() || one.isOutboxFilling() || one.isDegraded())
         && (device.isEmpty()
             || device.equals(name)
             || hasIdentity(one, device.toLowerCase(Locale.ROOT)))

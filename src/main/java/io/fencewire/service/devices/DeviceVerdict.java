@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param route the open route, or else the one that explains the state; null if there never was one
  * @param routeUntil until when that route is known to have lasted
  * @param seenAt {@link #NEVER} if no hub has seen it
+ * @param isOutdated whether a hub refuses it as too old. It may still have a route through a node of 0.6.0
  * @param hasNameConflict whether another enrolled device holds its name too. Only {@link DeviceJudge#list} finds that
  */
 record DeviceVerdict(
@@ -26,6 +27,7 @@ record DeviceVerdict(
     long seenAt,
     @Nullable DeviceObservation message,
     @Nullable DeviceObservation reported,
+    boolean isOutdated,
     boolean hasNameConflict) {
   static final long NEVER = Long.MIN_VALUE;
 
@@ -77,6 +79,7 @@ record DeviceVerdict(
         seenAt,
         message,
         reported,
+        isOutdated,
         true);
   }
 
@@ -104,9 +107,13 @@ record DeviceVerdict(
     return report != null && state() != DeviceState.LEFT && !report.causes().isEmpty();
   }
 
+  boolean isUrgent() {
+    return state() == DeviceState.SILENT || isOutdated || hasNameConflict;
+  }
+
   /** The lower it is, the sooner an operator should look. */
   int rank() {
-    if (state() == DeviceState.SILENT || hasNameConflict) {
+    if (isUrgent()) {
       return 0;
     }
     if (isOutboxFilling() || isDegraded()) {

@@ -131,6 +131,29 @@ class DeviceRegistryTest {
         .allSatisfy(one -> assertThat(verdict(one, HOUR).seenAt()).isBetween(0L, 1_002L));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CLAIM", "CIRCUIT"})
+  void aRefusedDeviceIsAProblemBesideAnotherRouteUntilItReports(Kind kind) {
+    hub.observe(DEVICE, kind, null, 1_000, Route.open(GATEWAY, false, false));
+    hub.observe(
+        DEVICE,
+        Kind.CONNECTION,
+        null,
+        2_000,
+        OPEN.ended(Ending.BY_HUB, CloseReason.OUTDATED_VERSION));
+
+    DeviceVerdict refused = verdict(hub, 3_000);
+    assertThat(refused.hasRoute()).isTrue();
+    assertThat(refused.isUrgent()).isTrue();
+    assertThat(new DeviceFormatter(judge(hub, 3_000), 0, PeerId::brief, null)
+            .json(refused)
+            .getString("advice"))
+        .contains("refuses it", "Upgrade it to 0.6.0");
+
+    hub.observe(DEVICE, Kind.REPORT, null, 4_000, LASTING);
+    assertThat(verdict(hub, 5_000).isUrgent()).isFalse();
+  }
+
   @Test
   void aThirdHubsOldCopyDoesNotReopenAClosedConnection() throws WireException {
     DeviceRegistry other = registry(2);
