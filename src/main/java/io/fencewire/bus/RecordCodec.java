@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordCodec {
   /** The only version that is read. */
-  static final int VERSION = 3;
+  static final int VERSION = 4;
 
   /** What a constant means that only a newer version has; any other unknown one is refused. */
   private static final Map<Class<?>, Enum<?>> UNKNOWN =

@@ -89,7 +89,7 @@ class ClusteredBusTest {
     assertThatThrownBy(() -> ask(other, "asked by a newer one", SEND, RECORD))
         .hasMessageContaining("(RECIPIENT_FAILURE,400)")
         .hasMessageContaining("version 4")
-        .hasMessageContaining("reads version 3");
+        .hasMessageContaining("reads version 4");
   }
 
   @Test

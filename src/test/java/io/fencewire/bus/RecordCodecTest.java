@@ -76,11 +76,11 @@ class RecordCodecTest {
   }
 
   @Test
-  void jvmsOfVersionThreeWriteARecordLikeThis() {
+  void jvmsOfVersionFourWriteARecordLikeThis() {
     assertThat(HexFormat.of()
             .formatHex(RecordCodec.encode(
                 new ServerCommand.Bye(new RoleInstance(Role.GOSSIP, 0x17, "j")))))
-        .isEqualTo("03" + "11" + hex("ServerCommand.Bye") + ONE_INSTANCE);
+        .isEqualTo("04" + "11" + hex("ServerCommand.Bye") + ONE_INSTANCE);
   }
 
   @Test
@@ -127,7 +127,7 @@ class RecordCodecTest {
     bytes[0] = 1;
     assertThatThrownBy(() -> RecordCodec.decode(bytes))
         .isInstanceOf(WireException.class)
-        .hasMessage("unsupported bus record version 1; this JVM reads version 3 only");
+        .hasMessage("unsupported bus record version 1; this JVM reads version 4 only");
   }
 
   @Test

@@ -53,8 +53,9 @@ record JsonGatewayExchange(
       }
       case "leave" -> groups.leave(question.getString("address"), question.getString("client"));
       case "stopReader" -> readers.cancel(topic, question.getString("as"));
-      default ->
+      case "unsubscribe" ->
         subscriptions.unsubscribe(topic, question.getString("as"), question.getString("client"));
+      default -> Future.failedFuture("unknown question " + question.getString("do"));
     };
   }
 
