@@ -183,8 +183,8 @@ final class InboundPublisher {
             .count();
         stall(batch, unstored, () -> awaitDisk(batch, (int) taken, unstored));
       }
-      case IllegalArgumentException _ -> {
-        refused(batch.get(stored).message().envelope(), String.valueOf(failure.getMessage()));
+      case IllegalArgumentException invalid -> {
+        refused(batch.get(stored).message().envelope(), String.valueOf(invalid.getMessage()));
         advance(stored + 1);
       }
       case null -> advance(stored);

@@ -193,7 +193,7 @@ class MemberCommandsTest {
 
   @Test
   @Tag("slow")
-  void anUpgradeListsSilentMembersAndThenAddressesReachTheMembers() {
+  void anUpgradeNeedsNoSilentMemberAndThenAddressesReachTheMembers() {
     Node till = network.join(network.options("till"), "member");
     await(till.close());
     assertThat(run("network bootstrap " + network.hub.address()).err())
@@ -203,11 +203,8 @@ class MemberCommandsTest {
     assertThat(unlearned.code()).isOne();
     assertThat(unlearned.err()).contains("nothing was changed", "members don't learn");
 
-    CommandRun refused = run("network upgrade");
-    assertThat(refused.code()).isOne();
-    assertThat(refused.err()).contains("'till' (" + till.identity() + ") is silent", "--force");
     assertThat(succeed("member list --offline")).contains("format 1");
-    succeed("network upgrade --force");
+    succeed("network upgrade");
     assertThat(succeed("member list --offline")).contains("format 2");
 
     await(network.hub.close());
