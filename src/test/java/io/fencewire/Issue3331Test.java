@@ -141,7 +141,7 @@ class Issue3331Test {
     ListenAddress address = nodeServer.listening();
     peer.ask(
         peer.addresses().server(peerServer.serverId()),
-        new ServerCommand.Connect(address, deadline()),
+        new ServerCommand.Connect(address, deadline(), false),
         20_000,
         ConnectAnswer.class);
   }

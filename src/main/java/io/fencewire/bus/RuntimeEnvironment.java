@@ -28,12 +28,6 @@ public record RuntimeEnvironment(
       new SleepClock(System::nanoTime, System::currentTimeMillis, RuntimeEnvironment::bootMillis)
           ::sleptNanos);
 
-  /** That of a machine that never sleeps. */
-  public RuntimeEnvironment(
-      LongSupplier nanoTime, LongSupplier wallMillis, RandomGenerator random) {
-    this(nanoTime, wallMillis, random, () -> 0);
-  }
-
   /** A Vert.x with an environment of its own. */
   public interface Provider {
     /** Its environment. */

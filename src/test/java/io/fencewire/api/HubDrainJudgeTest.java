@@ -14,10 +14,11 @@ class HubDrainJudgeTest {
   private static final PeerId TWO = PeerId.parse("22".repeat(32));
   private static final DrainState AT_ONE = store(Map.of(ONE, "", TWO, "it is absent"));
   private static final DrainState AT_TWO = store(Map.of(ONE, "it lacks 3 messages", TWO, ""));
-  private static final DrainState NO_DIRECTORY = new DrainState(false, "no directory", Map.of());
+  private static final DrainState NO_DIRECTORY =
+      new DrainState(false, "no directory", Map.of(), List.of());
 
   private static DrainState store(Map<PeerId, String> missing) {
-    return new DrainState(true, "", missing);
+    return new DrainState(true, "", missing, List.of());
   }
 
   private static HubDrainStatus status(Map<String, HubConfirmations> groups, DrainState... stores) {
@@ -116,7 +117,8 @@ class HubDrainJudgeTest {
 
   @Test
   void oneStoreThatIsNotDrainingEndsTheDrain() {
-    HubDrainStatus status = status(Map.of(), AT_ONE, new DrainState(false, "", Map.of(ONE, "")));
+    HubDrainStatus status =
+        status(Map.of(), AT_ONE, new DrainState(false, "", Map.of(ONE, ""), List.of()));
 
     assertThat(status.isDraining()).isFalse();
     assertThat(status.isDrained()).isFalse();

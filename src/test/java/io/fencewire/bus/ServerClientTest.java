@@ -212,7 +212,7 @@ class ServerClientTest {
     Future<ConnectAnswer> dial = on(() -> client.connect(SERVER, address));
     Message<BusRecord> connect = next();
     assertThat(connect.body())
-        .isEqualTo(new ServerCommand.Connect(address, 1_000 + ServerClient.DEADLINE_NANOS));
+        .isEqualTo(new ServerCommand.Connect(address, 1_000 + ServerClient.DEADLINE_NANOS, false));
     PeerConnection connection = new PeerConnection(
         TOKEN,
         PeerId.parse("5a".repeat(32)),

@@ -257,7 +257,7 @@ class PeerServerVerticleTest {
     long past = System.nanoTime() - 1;
     PeerId peer = PeerId.of(new byte[32]);
 
-    var dial = new ServerCommand.Connect(new ListenAddress("127.0.0.1", 4130), past);
+    var dial = new ServerCommand.Connect(new ListenAddress("127.0.0.1", 4130), past, false);
     assertThat(await(ask(dial, ConnectAnswer.class)).outcome()).isEqualTo(Outcome.EXPIRED);
     Answer ban = await(ask(new ServerCommand.Ban(peer, 1_000, past), Answer.class));
     assertThat(ban.outcome()).isEqualTo(Outcome.EXPIRED);
@@ -273,7 +273,7 @@ class PeerServerVerticleTest {
   }
 
   private static ServerCommand connect(ListenAddress address) {
-    return new ServerCommand.Connect(address, System.nanoTime() + 5_000_000_000L);
+    return new ServerCommand.Connect(address, System.nanoTime() + 5_000_000_000L, false);
   }
 
   private static ServerOptions impatient(ServerOptions options) {

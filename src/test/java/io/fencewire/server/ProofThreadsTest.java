@@ -53,7 +53,7 @@ class ProofThreadsTest {
     long deadline = System.nanoTime() + 5_000_000_000L;
     ConnectAnswer dialled = await(bus.ask(
         bus.addresses().server(dialer.serverId()),
-        new ServerCommand.Connect(server.listening(), deadline),
+        new ServerCommand.Connect(server.listening(), deadline, false),
         20_000,
         ConnectAnswer.class));
     assertThat(dialled.refusal()).isNull();

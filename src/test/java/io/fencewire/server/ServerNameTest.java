@@ -103,7 +103,8 @@ class ServerNameTest {
         bus.addresses().server(server.serverId()),
         new ServerCommand.Connect(
             DialTarget.parse(scheme + host + ":" + ingress.actualPort()),
-            System.nanoTime() + 20_000_000_000L),
+            System.nanoTime() + 20_000_000_000L,
+            false),
         20_000,
         ConnectAnswer.class));
 

@@ -79,7 +79,7 @@ class TlsEmptyKeyTest {
       ListenAddress address = new ListenAddress("127.0.0.1", listener.getLocalPort());
       long deadline = System.nanoTime() + 5_000_000_000L;
       Future<ConnectAnswer> dialled =
-          ask(new ServerCommand.Connect(address, deadline), ConnectAnswer.class);
+          ask(new ServerCommand.Connect(address, deadline, false), ConnectAnswer.class);
       try (Socket socket = listener.accept()) {
         assertThat(isHungUp((SSLSocket) socket)).isTrue();
       }

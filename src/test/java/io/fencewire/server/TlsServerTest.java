@@ -340,6 +340,6 @@ class TlsServerTest {
   }
 
   private static ServerCommand connect(ListenAddress address) {
-    return new ServerCommand.Connect(address, System.nanoTime() + 5_000_000_000L);
+    return new ServerCommand.Connect(address, System.nanoTime() + 5_000_000_000L, false);
   }
 }

@@ -87,7 +87,7 @@ class TrustedNameTest {
     long deadline = System.nanoTime() + 5_000_000_000L;
     return await(bus.ask(
         bus.addresses().server(asker.serverId()),
-        new ServerCommand.Connect(target, deadline),
+        new ServerCommand.Connect(target, deadline, false),
         20_000,
         ConnectAnswer.class));
   }

@@ -43,7 +43,7 @@ final class SimVertx {
     this.actor = actor;
     this.disk = disk;
     RuntimeEnvironment environment = new RuntimeEnvironment(
-        actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
+        actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()), () -> 0);
     AtomicLong streamBudget = new AtomicLong(SimJvm.STREAM_BYTES);
     SimBus.Port port = bus.portOf(actor);
     SharedData sharedData = // nothing is shared: each actor has its own Vert.x

@@ -100,7 +100,8 @@ class DialStormTest {
 
   private static Future<ConnectAnswer> dial(StormNode from, StormNode to) {
     return from.ask(
-        new ServerCommand.Connect(to.listening(), StormNode.deadline()), ConnectAnswer.class);
+        new ServerCommand.Connect(to.listening(), StormNode.deadline(), false),
+        ConnectAnswer.class);
   }
 
   private static void checkAnswer(ConnectAnswer answer) {

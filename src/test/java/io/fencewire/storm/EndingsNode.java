@@ -115,7 +115,7 @@ final class EndingsNode implements AutoCloseable {
   /** Why a dial came to nothing. */
   CloseReason dial(int port) {
     var target = new ListenAddress("127.0.0.1", port);
-    return ask(new ServerCommand.Connect(target, StormNode.deadline()), ConnectAnswer.class)
+    return ask(new ServerCommand.Connect(target, StormNode.deadline(), false), ConnectAnswer.class)
         .refusal();
   }
 

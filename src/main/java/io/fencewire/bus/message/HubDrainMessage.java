@@ -25,10 +25,5 @@ public sealed interface HubDrainMessage extends BusRecord {
    */
   record DrainState(
       boolean isDraining, String refusal, Map<PeerId, String> missing, List<String> groups)
-      implements HubDrainMessage {
-    /** That of a hub without groups. */
-    public DrainState(boolean isDraining, String refusal, Map<PeerId, String> missing) {
-      this(isDraining, refusal, missing, List.of());
-    }
-  }
+      implements HubDrainMessage {}
 }

@@ -76,11 +76,6 @@ public sealed interface ServerCommand extends BusRecord {
     public Connect(DialTarget target, long deadline, boolean looks) {
       this(target, deadline, looks, null);
     }
-
-    /** Dials to stay. */
-    public Connect(DialTarget target, long deadline) {
-      this(target, deadline, false);
-    }
   }
 
   /**

@@ -38,10 +38,11 @@ class DrainCommandTest {
   private static final PeerId OTHER = PeerId.parse("11".repeat(32));
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final DrainState BEHIND =
-      new DrainState(true, "", Map.of(OTHER, "it lacks 3 messages"));
-  private static final DrainState COMPLETE = new DrainState(true, "", Map.of(OTHER, ""));
-  private static final DrainState ENDED = new DrainState(false, "", Map.of(OTHER, ""));
-  private static final DrainState NO_ANSWER = new DrainState(false, "no answer", Map.of());
+      new DrainState(true, "", Map.of(OTHER, "it lacks 3 messages"), List.of());
+  private static final DrainState COMPLETE = new DrainState(true, "", Map.of(OTHER, ""), List.of());
+  private static final DrainState ENDED = new DrainState(false, "", Map.of(OTHER, ""), List.of());
+  private static final DrainState NO_ANSWER =
+      new DrainState(false, "no answer", Map.of(), List.of());
 
   private final Vertx vertx = Vertx.vertx();
   private final NodeBus bus = new NodeBus(vertx, "hub");
@@ -186,7 +187,7 @@ class DrainCommandTest {
 
   @Test
   void aNodeThatIsNoHubRefuses() {
-    storeAnswers(new DrainState(false, "it is no hub", Map.of()));
+    storeAnswers(new DrainState(false, "it is no hub", Map.of(), List.of()));
 
     assertBothFail("can't be drained: it is no hub");
   }

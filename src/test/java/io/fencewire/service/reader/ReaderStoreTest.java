@@ -524,6 +524,6 @@ class ReaderStoreTest {
   }
 
   private static RuntimeEnvironment clocks() {
-    return new RuntimeEnvironment(() -> 0, () -> NOW, () -> 0);
+    return new RuntimeEnvironment(() -> 0, () -> NOW, () -> 0, () -> 0);
   }
 }

@@ -40,7 +40,7 @@ class TableRegistryTest {
     Vertx inline = fake(
         SimulatedVertx.class,
         (self, method, args) -> method.getName().equals("environment")
-            ? new RuntimeEnvironment(() -> 0, () -> 0, () -> 0)
+            ? new RuntimeEnvironment(() -> 0, () -> 0, () -> 0, () -> 0)
             : Future.succeededFuture(((Callable<?>) args[0]).call()));
     TableRegistry desk = new TableRegistry(
         inline,
