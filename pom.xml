@@ -1418,10 +1418,24 @@
         <!-- An incremental build would delete the classes of the other tests. -->
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
       </properties>
+      <!-- The latest release in which all three resolve. -->
       <dependencies>
         <dependency>
           <groupId>io.vertx</groupId>
           <artifactId>vertx-pg-client</artifactId>
+          <version>5.2.4</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-sql-client</artifactId>
+          <version>5.2.4</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-sql-client-codec</artifactId>
+          <version>5.2.4</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

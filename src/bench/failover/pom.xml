@@ -14,7 +14,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-pg-client</artifactId>
-      <version>5.2.5</version>
+      <version>5.2.4</version>
     </dependency>
   </dependencies>
 </project>
