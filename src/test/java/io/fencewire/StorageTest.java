@@ -234,7 +234,7 @@ class StorageTest {
             "read replace reader",
             "latest readAll table",
             "latest replace table",
-            "forget rename draft");
+            "purge rename draft");
   }
 
   @Test
