@@ -153,7 +153,7 @@ class WebSocketPortTest {
   void aStaleTokenWritesNoByte() throws IOException {
     PeerServerVerticle server = start();
     PeerConnection old;
-    try (RawPeer unused = join(server, "")) {
+    try (RawPeer _ = join(server, "")) {
       old = events.next(PeerEvent.Connected.class).connection();
     }
     events.next(PeerEvent.Disconnected.class);
@@ -172,7 +172,7 @@ class WebSocketPortTest {
   @Tag("slow")
   void aPeerThatReadsNothingFillsItsQueueAndIsClosed() throws IOException {
     PeerServerVerticle server = start();
-    try (RawPeer unused = join(server, "")) {
+    try (RawPeer _ = join(server, "")) {
       PeerConnection connection = events.next(PeerEvent.Connected.class).connection();
       Outcome outcome = Outcome.WRITTEN;
       for (int taken = 0; outcome == Outcome.WRITTEN || outcome == Outcome.FULL; ) {
@@ -195,7 +195,7 @@ class WebSocketPortTest {
       })
   void onlyAListedProxyNamesTheClientAndItsPortIsNeverBelieved(
       String proxy, String forwardedFor, String address) throws IOException {
-    try (RawPeer unused = join(start(proxy), forwardedFor)) {
+    try (RawPeer _ = join(start(proxy), forwardedFor)) {
       assertThat(events.next(PeerEvent.Connected.class).connection().address())
           .hasToString(address);
     }
@@ -280,7 +280,7 @@ class WebSocketPortTest {
       while (silent.size() < 256) {
         silent.add(send(server, ""));
       }
-      try (RawPeer unused = join(server, "")) {
+      try (RawPeer _ = join(server, "")) {
         events.next(PeerEvent.Connected.class);
         awaitEnd(silent.get(0));
       }

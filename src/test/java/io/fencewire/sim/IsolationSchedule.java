@@ -211,12 +211,11 @@ public final class IsolationSchedule implements Schedule {
     }
 
     private void beginFault() {
-      if (fault == LastingFault.DEVICE) {
-        customers.get(2).crash(true);
-      } else if (fault == LastingFault.LOST_INSTANCE) {
-        backends.get(0).crash(true);
-      } else if (fault == LastingFault.KEY) {
-        failOneKey();
+      switch (fault) {
+        case DEVICE -> customers.get(2).crash(true);
+        case LOST_INSTANCE -> backends.get(0).crash(true);
+        case KEY -> failOneKey();
+        default -> {}
       }
     }
 

@@ -107,22 +107,22 @@ final class PresetBridgeLease {
 
   private @Nullable Object applyToMap(String method, Object[] arguments) {
     Object present = world.now() < expiresAt ? entry : null;
-    switch (method) {
+    return switch (method) {
       case "put", "putIfAbsent" -> {
         if (present == null || method.equals("put")) {
           entry = arguments[1];
           expiresAt = world.now() + (Long) arguments[2] * MILLI;
-          return null;
+          yield null;
         }
-        return present;
+        yield present;
       }
       case "removeIfPresent" -> {
         boolean isOwn = arguments[1].equals(present);
         entry = isOwn ? null : entry;
-        return isOwn;
+        yield isOwn;
       }
       default -> throw new UnsupportedOperationException("AsyncMap." + method);
-    }
+    };
   }
 
   /** One JVM, which claims as {@code BridgeLeaseVerticle} does. */

@@ -44,7 +44,6 @@ class ReceiptTest {
                       Backpressure.NO_SHARE))),
               List.of())));
   private long waitedNanos;
-  private MessageId last;
 
   @ParameterizedTest(name = "through a gateway: {0}")
   @ValueSource(booleans = {false, true})
@@ -128,7 +127,6 @@ class ReceiptTest {
   private Future<Receipt> awaitReceipt(ReplicaHost author, MessageId id) {
     NodeBus bus = new NodeBus(app(author).vertx(), author.node.name());
     long begun = world.now();
-    last = id;
     return bus.ask(
             bus.addresses().role(Role.GOSSIP),
             new RoleQuestion.AskReceipt(id.log(), id.number()),
