@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -495,10 +494,10 @@ class DiskJournalTest {
       pass(Duration.ofSeconds(1));
     }
     String first = new SegmentInfo(1, SegmentKind.WANTED).name();
-    disk.rename(first, String.format(Locale.forLanguageTag("ar-EG"), "%019d-wanted.log", 2));
+    // Arabic and Persian digits. A runtime may lack the locales that print them.
+    disk.rename(first, "\u0660".repeat(18) + "\u0662-wanted.log");
     disk.rename(
-        new SegmentInfo(2, SegmentKind.WANTED).name(),
-        String.format(Locale.forLanguageTag("fa"), "%019d-wanted.log", 1));
+        new SegmentInfo(2, SegmentKind.WANTED).name(), "\u06f0".repeat(18) + "\u06f1-wanted.log");
     disk.rename(new SegmentInfo(3, SegmentKind.WANTED).name(), first + SegmentInfo.DRAFT);
     try (DiskJournal journal = open(OPTIONS)) {
       assertThat(read(journal, "prices")).isEqualTo(upTo(3));
