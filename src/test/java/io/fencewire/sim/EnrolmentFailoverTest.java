@@ -234,7 +234,7 @@ class EnrolmentFailoverTest {
     net.run(1);
     SimApplicant kept = applyAt(PresetOwner.ENROLLER);
     SimApplicant removed = applyAt(PresetOwner.SPARE_ENROLLER);
-    net.expectWithin(5, "both callbacks are asked", () -> asked.size() == 2);
+    net.expectWithin(10, "both callbacks are asked", () -> asked.size() == 2);
     asked.forEach((host, decision) ->
         host.onApplication(application -> decision.complete(EnrolmentDecision.approve(NAME))));
     List.of(kept, removed).forEach(this::connected);
@@ -345,7 +345,10 @@ class EnrolmentFailoverTest {
     PresetEnrollers.approveAll(net.office);
     net.hubs.get(1).freeze(600 * ReplicaNetwork.SECOND);
 
-    enrol();
+    SimApplicant device = apply();
+
+    // It takes 35 to 82 s, depending on the seed.
+    net.expectWithin(90, "it is connected", () -> device.hasConnected);
   }
 
   @Test

@@ -32,6 +32,10 @@ class RelayedInstanceTest {
   }
 
   private void handleOrders(int count, int size) {
+    handleOrders(count, size, 20);
+  }
+
+  private void handleOrders(int count, int size, int seconds) {
     List<Publication> orders = IntStream.range(0, count)
         .mapToObj(number -> scenario.fleet.ledger.create(
             device, PresetTopic.ORDERS, size, false, scenario.world.now()))
@@ -39,7 +43,9 @@ class RelayedInstanceTest {
     orders.forEach(
         order -> scenario.call(device, application -> application.publish(order, false)));
     scenario.expectWithin(
-        20, "the orders are handled", () -> orders.stream().allMatch(scenario.billing::isDoneWith));
+        seconds,
+        "the orders are handled",
+        () -> orders.stream().allMatch(scenario.billing::isDoneWith));
   }
 
   @Test
@@ -89,6 +95,7 @@ class RelayedInstanceTest {
     handleOrders(40, 5_000);
     scenario.run(2);
     scenario.cut(scenario.instance, active, true);
+    handleOrders(10, 20_000, 40); // with some seeds the first orders after the cut take 30 s
     keepBusy();
     assertThat(scenario.hubsOf(scenario.instance)).containsExactly(relay);
     scenario.cut(scenario.instance, active, false);
