@@ -84,22 +84,22 @@ class ClusteredBusTest {
 
   @Test
   void aQuestionOfANewerVersionIsRefusedAtOnceAndSaysSo() {
-    CODEC.version = 4;
+    CODEC.version = 5;
     listen(one, "asked by a newer one", ClusteredBusTest::admit);
     assertThatThrownBy(() -> ask(other, "asked by a newer one", SEND, RECORD))
         .hasMessageContaining("(RECIPIENT_FAILURE,400)")
-        .hasMessageContaining("version 4")
+        .hasMessageContaining("version 5")
         .hasMessageContaining("reads version 4");
   }
 
   @Test
   void anAnswerOfANewerVersionIsAFailureAndNotSilence() {
-    CODEC.version = 4;
+    CODEC.version = 5;
     listen(other, "answered by a newer one", message -> message.reply(ANSWER, RECORD));
     Future<Answer> answer = one.eventBus()
         .request("answered by a newer one", "?")
         .map(reply -> gate.open(reply::body, "answered by a newer one", Answer.class));
-    assertThatThrownBy(() -> await(answer)).hasMessageContaining("version 4");
+    assertThatThrownBy(() -> await(answer)).hasMessageContaining("version 5");
   }
 
   @Test
