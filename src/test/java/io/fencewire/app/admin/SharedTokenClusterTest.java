@@ -195,7 +195,8 @@ class SharedTokenClusterTest {
     assertThat(partly.status()).isEqualTo(504);
     assertThat(partly.json().getJsonArray("unreached")).hasSize(1);
     assertThat(partly.json().getString("detail")).contains("is revoked", second.name());
-    // If the cluster still listed the stopped port at the start, this one says "retry later" until its next poll.
+    // If the cluster still listed the stopped port at the start, this one says "retry later" until
+    // its next poll.
     Patience.until(() -> first.status(token) != 503, () -> "the port still waits for the other");
     assertThat(first.status(token)).isEqualTo(401);
 
