@@ -275,13 +275,10 @@ final class RelayService {
       }
     }
 
-    /**
-     * Asks the caller to close it. It never
-     * fails: without an answer the circuit stays, and its successor is told to retry.
-     */
+    /** Asks the caller to close it. It never fails: without an answer the circuit stays, and its successor is told to retry. */
     private Future<Boolean> release() {
       isReleasing = true;
-      return port.release(from.peer(), target()).otherwise(false).andThen(closes -> {
+      return port.release(from.peer(), target()).andThen(closes -> {
         if (!closes.result()) {
           keep();
         } else if (circuits.contains(this) && !isEnding) {
