@@ -15,9 +15,11 @@ import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
@@ -165,6 +167,25 @@ class ReplicationTest {
     connect(shop, stale);
     world.run(5_000);
     assertThat(status(table).missingBatches()).isPositive();
+  }
+
+  @Test
+  void aReplayIsAloneIfTheOnlyKnownReplicaHasNeverAnswered() {
+    publish(author, TOPIC, 1, "");
+    Node till = world.node(MIB);
+    connect(till, world.node(MIB));
+    Reader reader = till.replay(one -> one.cursor = new CursorOptions(-1, List.of(), null));
+    world.run(20_000);
+    assertThat(status(reader).state()).isEqualTo(SyncStatus.State.IN_SYNC);
+
+    ReplicaFound offer = new ReplicaFound(author.id, OfferKind.REPLICA, "");
+    till.turn(() -> till.replication().handle(offer, reply -> {}));
+    world.run(60_000);
+    assertThat(status(reader)).isEqualTo(SyncStatus.ALONE);
+
+    connect(till, shop);
+    world.run(20_000);
+    assertThat(status(reader)).isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
   }
 
   @Test

@@ -42,6 +42,9 @@ final class StatusMonitor {
             && !one.catalog().isTruncated())
         .filter(one -> !one.isMemoryOnly() && one.isDurable() && !one.isUnresponsive())
         .count();
+    if (count == 0 && !isComparing && replicas.hasUnreachedOffer()) {
+      return SyncStatus.ALONE;
+    }
     return new SyncStatus(
         isComparing ? SyncStatus.State.SYNCING : SyncStatus.State.IN_SYNC,
         replicas.isActive() ? (int) count : 0,

@@ -258,6 +258,17 @@ public final class ReplicaSet {
             && !topology.isRedundant(one));
   }
 
+  /** Whether a replica has offered itself, has never answered, and is out of reach. Nobody knows what it has. */
+  public boolean hasUnreachedOffer() {
+    return all.stream()
+        .anyMatch(one -> one.isFound()
+            && one.isDown()
+            && one.isActive()
+            && !one.isExpelled()
+            && !one.catalog().wasEverListed()
+            && !topology.isRedundant(one));
+  }
+
   /** Whether a peer is connected whose memory only gossip can tell. */
   boolean hasGossipOnlyPeer() {
     return all.stream().anyMatch(one -> one.isConnected() && !one.isTrusted());
