@@ -205,6 +205,7 @@ public final class MatrixSchedule implements Schedule {
         hasLaterMessage = true;
       } else {
         network.runUntil(() -> !isAnyLostStored(), 120);
+        network.run(4); // the cache has its own timer, and would serve them until that fires
         hasLaterMessage = choices.oneIn(2);
         if (hasLaterMessage) {
           author.publish(1);
